@@ -1,6 +1,6 @@
 import { beyondTests } from "@raft-stress/harness";
 import { expect, it } from "vitest";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { sample } from "../../../../scripts/test-parameters.mjs";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { failures, fileOf, identity, jobsOf, runAll } from "../support/rafts.ts";
 
@@ -16,9 +16,10 @@ const rafts = [
 
 it.each(rafts)("%s passes the tests beyond the lab, also after other runs", async (path) => {
   const raft = await bundle(fileOf(path));
-  // Each test runs with two of the Rafts, and with all of them at night.
-  const share = beyondTests.filter((_, i) => i % 3 === rafts.indexOf(path) % 3);
-  const tests = repetition({ usual: share, nightly: beyondTests });
+  // Each test runs with at least two of the Rafts.
+  const first = rafts.indexOf(path) % 3;
+  const rotated = [...beyondTests.slice(first), ...beyondTests.slice(0, first)];
+  const tests = sample(rotated, Math.ceil(beyondTests.length / 3));
   const jobs = tests.flatMap(({ name }) => jobsOf(name, [1]));
   const short = jobs.slice(0, 4);
   const results = await runAll(raft, [...jobs, ...short]);

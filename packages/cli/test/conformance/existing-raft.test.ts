@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { coverageKeys, findingOf } from "@raft-stress/results";
 import { expect, it } from "vitest";
 import { bundle } from "../../testing/raft-thread.mjs";
-import { newDirectory, start } from "../support/command.ts";
+import { newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { fileOf, jobsOf, runAll } from "../support/rafts.ts";
 
 type Edit = readonly [file: string, find: string, replacement: string];
@@ -203,7 +204,7 @@ it.each<[string, ...Edit[]]>([
 
 it("a pass says what was off", async () => {
   const file = variant([...binary, ["raft.ts", "compact: () => node.compact(),", ""]]);
-  const { exitCode, stdout, stderr } = await start([
+  const { exitCode, stdout, stderr } = await execute([
     "--raft",
     file,
     "TestBasicAgree2B",
@@ -222,18 +223,18 @@ it("--strict counts unreadable messages, and the summary names their field", asy
   const prevTerm = "prevTerm: store.termAt(progress.sent)";
   const file = variant([["node.ts", `${prevTerm}!`, `${prevTerm} || null`], ping]);
   const args = ["--raft", file, "TestBasicAgree2B", "-n", "1", "--strict"];
-  const { exitCode, stdout } = await start(args);
+  const { exitCode, stdout } = await execute(args);
   expect(stdout).toMatch(/prevTerm:null.*whose\s+prevLogTerm must be an integer/s);
   expect(stdout).toMatch(/integer:\s+make\s+your\s+Raft\s+send/);
   expect(stdout).toMatch(/ping"?}: translate it/);
   expect(stdout).not.toContain("give replies a matchIndex");
   expect(exitCode).toBe(5);
-  expect((await start([...args, "--skip-invariants", "all"])).exitCode).toBe(0);
+  expect((await execute([...args, "--skip-invariants", "all"])).exitCode).toBe(0);
 });
 
 it("the example passes without a qualification", async () => {
   const args = ["--raft", variant([]), "TestPersist12C", "TestSnapshotBasic2D", "-n", "1"];
-  const { stdout, stderr } = await start([...args, "--json", "-"]);
+  const { stdout, stderr } = await execute([...args, "--json", "-"]);
   expect(JSON.parse(stdout.split("\n").at(-1)!)).toMatchObject({ passed: 2, qualifications: [] });
   expect(stderr).toContain("the Raft stores its own snapshots");
 });

@@ -7,7 +7,7 @@ import { newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { fileOf } from "../support/rafts.ts";
 
-const command = "--go raft 2A -n 10 --seed 1 -o logs";
+const command = "--go raft 2A -n 10 --seed 1 -x -p 1 -o logs";
 
 /** Notes the seed of each execution, if EXECUTIONS names a file. */
 const counter = `package raft
@@ -37,9 +37,7 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
     writeFileSync(join(cwd, "raft", "count_test.go"), counter);
   });
 
-  it("executes a violating seed 5 times, once for its state and once for the page", {
-    tags: "nightly",
-  }, async () => {
+  it("executes a violating seed 5 times, once for its state and once for the page", async () => {
     const block = await blockOf(["--explain-budget=0", "--stats"]);
     const [, test, seed] = /(\S+) --seed (\S+) -n 1/.exec(block)!;
     const EXECUTIONS = join(cwd, "executions");
@@ -50,7 +48,7 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
     expect(seeds.filter((each) => each === seed)).toHaveLength(7);
   });
 
-  it("shows no variable of raft-stress with --coverage", { tags: "nightly" }, async () => {
+  it("shows no variable of raft-stress with --coverage", async () => {
     const block = await blockOf(["--coverage", "-o", "covered"]);
     expect(block).toMatch(/> #\d+ .* changed its vote .*rf\.votedFor = /s);
     expect(block).not.toContain("raftStress");

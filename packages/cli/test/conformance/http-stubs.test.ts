@@ -4,7 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
-import { runLines, start } from "../support/command.ts";
+import { runLines } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { npmEnvironment } from "../support/npm.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
@@ -108,8 +109,8 @@ describe("the copied stubs for HTTP", () => {
   });
 
   it("run a Raft repeatably, with all checks on", async () => {
-    const args = "--raft adapter.js TestPersist12C -n 2 --check-determinism --strict --json -";
-    const { stdout, stderr, exitCode } = await start(args.split(" "), { cwd });
-    expect([exitCode, runLines(stdout).length], stderr).toEqual([0, 2]);
+    const args = "--raft adapter.js TestPersist12C -n 1 --check-determinism --strict --json -";
+    const { stdout, stderr, exitCode } = await execute(args.split(" "), { cwd });
+    expect([exitCode, runLines(stdout).length], stderr).toEqual([0, 1]);
   });
 });

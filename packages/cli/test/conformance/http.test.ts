@@ -3,24 +3,24 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
-import { atNight } from "../../../../scripts/tiers.mjs";
 import { newDirectory, runLines, start } from "../support/command.ts";
-import { fileOf } from "../support/rafts.ts";
+import { execute } from "../support/in-process.ts";
+import { withoutRecordings, fileOf } from "../support/rafts.ts";
 import { runBodies } from "../support/user-tests.ts";
 
 const fixture = (name: string) => fileOf(`packages/cli/test/fixtures/http/${name}`);
 const example = fileOf("examples/http/raft.ts");
 
 function run(raft: string, args: string, FAULT = "") {
-  const options = { cwd: newDirectory(), env: { FAULT } };
-  return start(["--raft", raft, "--seed", "1", ...args.split(" ")], options);
+  const options = { cwd: newDirectory(), env: { FAULT, ...withoutRecordings } };
+  return execute(["--raft", raft, "--seed", "1", ...args.split(" ")], options);
 }
 
 describe("a Raft that uses HTTP", () => {
   it.each([
     ["node:http and fetch", example],
     ["Express and axios", fixture("express.js")],
-    ...atNight(["Fastify", fixture("fastify.js")]),
+    ["Fastify", fixture("fastify.js")],
   ])("runs repeatably with %s, and all its messages are read", async (_, raft) => {
     const args = "TestPersist12C -n 1 --check-determinism --strict --json -";
     const { stdout, stderr, exitCode } = await run(raft, args);
@@ -37,7 +37,7 @@ describe("a Raft that uses HTTP", () => {
   });
 
   it("fails for a vote that only its response shows", async () => {
-    const args = "TestManyElections2A -n 3 --bail --explain-budget 0";
+    const args = "TestManyElections2A -n 3 -p 1 --bail --explain-budget 0";
     const { stdout, exitCode } = await run(fixture("express.js"), args, "vote");
     expect(stdout).toContain("Stale Requests Refused is violated: a vote is granted");
     expect(exitCode).toBe(1);

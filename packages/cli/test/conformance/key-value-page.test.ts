@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
-import { includesTier } from "../../../../scripts/tiers.mjs";
-import { newDirectory, start } from "../support/command.ts";
-import { fileOf } from "../support/rafts.ts";
+import { execute } from "../support/in-process.ts";
+import { project } from "../support/project.ts";
+import { withoutRecordings, fileOf } from "../support/rafts.ts";
 
 // Builds my-kv.ts from the code in examples/tutorials/key-value.md, and runs its commands.
 
@@ -13,11 +13,10 @@ const page = readFileSync(fileOf("examples/tutorials/key-value.md"), "utf8");
 const steps = page.split("\n## ").filter((section) => /^\d/.test(section));
 
 /** The parts of my-kv.ts, by their first lines. */
-const parts = new Map<string, string>();
-const cwd = newDirectory();
+type Parts = Map<string, string>;
 
 /** Adds a block of code: a declaration, or members of an existing class. */
-function add(code: string): void {
+function add(parts: Parts, code: string): void {
   const [firstLine] = code.split("\n") as [string];
   const name = /^\/\/ in (\w+):$/.exec(firstLine)?.[1];
   if (name === undefined) {
@@ -39,36 +38,39 @@ function withMethod(declaration: string, method: string): string {
 /** Matches a block of code, or a command. A command that fails is followed by the cause. */
 const pieces = /\n```ts\n(.*?)\n```|\n {4}\.\/raft-stress ([^\n]*)\n(?:\n> ([^\n]*)\n)?/gs;
 
-async function run(command: string): Promise<string> {
+/** Each command of the steps, with the file that a reader has by then. */
+const commands: { command: string; cause: string | undefined; file: string }[] = [];
+const parts: Parts = new Map();
+const currentFile = () => [...parts.values()].join("\n\n");
+for (const [, code, command, cause] of steps.flatMap((step) => [...step.matchAll(pieces)])) {
+  if (code !== undefined) add(parts, code);
+  else commands.push({ command: command!, cause, file: currentFile() });
+}
+const finished = currentFile();
+
+async function run(command: string, file: string) {
   // One run of each test is enough to check the code.
   const words = command.replace(/ -n \d+| -p \d+/g, "").split(" ");
-  const more = ["-n", "1", "--seed", "1", "--progress", "none"];
-  const { stdout, stderr } = await start([...words, ...more], { cwd });
+  const more = ["-n", "1", "-p", "1", "--seed", "1", "--progress", "none"];
+  const options = { cwd: project({ "my-kv.ts": file }), env: withoutRecordings };
+  const { stdout, stderr, exitCode } = await execute([...words, ...more], options);
   expect(stderr).toBe("");
-  return stdout;
+  return { stdout, exitCode };
 }
 
-it.each(steps.map((step) => [step.slice(0, step.indexOf("\n")), step] as const))(
-  "%s",
-  async (_, step) => {
-    for (const [, code, command, cause] of step.matchAll(pieces)) {
-      // The command without test names repeats the parts that have just passed.
-      if (command?.startsWith("--kv my-kv.ts -n") && !includesTier("nightly")) continue;
-      if (code !== undefined) {
-        add(code);
-        writeFileSync(join(cwd, "my-kv.ts"), [...parts.values()].join("\n\n"));
-      } else if (cause !== undefined) expect(await run(command!)).toContain(cause);
-      else expect(await run(command!)).toMatch(/\n\d+ passed, 0 failed$/);
-    }
-  },
-);
+it.each(commands)("$command ends as the page says", async ({ command, cause, file }) => {
+  const { stdout, exitCode } = await run(command, file);
+  expect(exitCode, stdout).toBe(cause === undefined ? 0 : 1);
+  expect(stdout).toContain(cause ?? " passed, 0 failed");
+});
 
 it("the finished service passes the tests beyond the lab", async () => {
   const [, command] = /\n {4}\.\/raft-stress (.* kv2024:3X .*)\n/.exec(page)!;
-  expect(await run(command!)).toMatch(/\n5 passed, 0 failed$/);
+  expect((await run(command!, finished)).stdout).toMatch(/\n5 passed, 0 failed$/);
 });
 
 it("the code has no type errors", async () => {
+  const cwd = project({ "my-kv.ts": finished });
   writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
   writeFileSync(
     join(cwd, "tsconfig.json"),

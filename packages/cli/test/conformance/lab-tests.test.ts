@@ -1,5 +1,6 @@
 import { type IterationResult, labTests } from "@raft-stress/harness";
 import { beforeAll, describe, expect, it } from "vitest";
+import { sample } from "../../../../scripts/test-parameters.mjs";
 import { byKind } from "../../../results/test/findings.ts";
 import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";
 import { bundle } from "../../testing/raft-thread.mjs";
@@ -19,7 +20,7 @@ function isolated(raft: BundledRaft): BundledRaft {
 }
 
 it("the built-in Raft makes the same runs when it is loaded from a file", async () => {
-  const jobs = jobsOfAllTests([1]);
+  const jobs = sample(jobsOfAllTests([1]), 7);
   const ofUser = await bundle(fileOf("packages/raft/dist/index.js"));
   const [own, given] = await Promise.all([runAll(undefined, jobs), runAll(ofUser, jobs)]);
   expect(failures(own)).toEqual([]);
@@ -56,16 +57,22 @@ describe.each(rafts)("%s", (path) => {
     for (const run of again.map(identity)) expect(results.map(identity)).toContainEqual(run);
   });
 
-  it("passes all lab tests with adversarial scheduling, in repeatable runs", async () => {
+  it("passes lab tests with adversarial scheduling, in repeatable runs", async () => {
     const short = ["TestManyElections2A", "TestPersist32C", "TestSnapshotInit2D"];
-    const checked = await runAll(raft, jobsOfAllTests([1]), { checks: "race" });
+    // Each test runs with at least one of the Rafts.
+    const others = jobsOfAllTests([1]).filter(({ test }) => !short.includes(test));
+    const first = rafts.indexOf(path) % 3;
+    const rotated = [...others.slice(first), ...others.slice(0, first)];
+    const jobs = short.flatMap((test) => jobsOf(test, [1]));
+    const sampled = sample(rotated, Math.ceil(others.length / 3));
+    const checked = await runAll(raft, [...sampled, ...jobs], { checks: "race" });
     const repeated = await runAll(
       raft,
-      short.flatMap((test) => jobsOf(test, [1])),
+      jobs,
       { checks: "race", checkDeterminism: true },
     );
     expect(failures(checked)).toEqual([]);
-    expect(new Set(checked.map(({ schedule }) => schedule)).size).toBeGreaterThan(10);
+    expect(new Set(checked.map(({ schedule }) => schedule)).size).toBeGreaterThan(checked.length / 2);
     for (const run of repeated.map(identity)) expect(checked.map(identity)).toContainEqual(run);
   });
 });

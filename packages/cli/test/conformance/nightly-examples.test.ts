@@ -60,9 +60,7 @@ function shell(cwd: string, command: string, env: Readonly<Record<string, string
 }
 
 describe("the examples for nightly runs", () => {
-  it("GitHub Actions: runs all shards, merges the results, and writes the history", {
-    tags: "nightly",
-  }, async () => {
+  it("GitHub Actions: runs all shards, merges the results, and writes the history", async () => {
     const { env, jobs } = read("github-actions.yml") as Workflow;
     const commandOf = (job: string, step: string) =>
       jobs[job]!.steps.find(({ name }) => name === step)!.run!;
@@ -141,9 +139,7 @@ describe.runIf(has("go", "coreutils", "tar"))("the examples for Go", () => {
         'func TestDice(t *testing.T) {\n\tif rand.Intn(2) == 0 {\n\t\tt.Fatal("a one")\n\t}\n}\n',
     });
 
-  it("GitHub Actions: a failure fails the gate until it is accepted; a night", {
-    tags: "nightly",
-  }, async () => {
+  it("GitHub Actions: a failure fails the gate until it is accepted; a night", async () => {
     const { env, jobs } = read("go/github-actions.yml") as Workflow;
     const cwd = flakyModule();
     // As after a restored cache. Only the steps see this home, so that Go keeps its own cache.

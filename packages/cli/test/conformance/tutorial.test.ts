@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beyondTests, labTests, paperTests } from "@raft-stress/harness";
 import { expect, it } from "vitest";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../scripts/test-parameters.mjs";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { newDirectory, start } from "../support/command.ts";
 import { failures, fileOf, jobsOf, runAll } from "../support/rafts.ts";
@@ -51,6 +51,7 @@ function insertPieces(code: string, block: string, indentation: string, end: str
 
 /** Each of these tests takes as long as the rest of its part. */
 const isLong = /Figure8Unreliable|Churn/;
+const seeds = Array.from({ length: scaled(1) }, (_, i) => i + 1);
 
 it("the code of the tutorial passes the tests of each part, and 2X after 2D and 2P", async () => {
   const path = join(newDirectory(), "my-raft.ts");
@@ -66,11 +67,7 @@ it("the code of the tutorial passes the tests of each part, and 2X after 2D and 
     );
     const jobs = tests.flatMap(({ name }) => jobsOf(name, [1]));
     if (title === "2D" || title === "2P")
-      jobs.push(
-        ...beyondTests.flatMap(({ name }) =>
-          jobsOf(name, repetition({ usual: [1], nightly: [1, 2] })),
-        ),
-      );
+      jobs.push(...beyondTests.flatMap(({ name }) => jobsOf(name, seeds)));
     expect(failures(await runAll(await bundle(path), jobs)), title).toEqual([]);
   }
 });

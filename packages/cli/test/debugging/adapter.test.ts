@@ -1,8 +1,8 @@
 // What reports and `logs` show of a Raft that has an adapter, or entries that are not commands.
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
-import { runToAsk } from "../support/ask.ts";
-import { start } from "../support/command.ts";
+import { type Line, runToAsk } from "../support/ask.ts";
+import { execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -28,12 +28,14 @@ const adapted = (node = example("node")) =>
 
 describe("a Raft with an adapter", () => {
   let asked: Awaited<ReturnType<typeof runToAsk>>;
+  let whole: Awaited<ReturnType<typeof asked.record>>;
   beforeAll(async () => {
     asked = await runToAsk(adapted(), "TestRPCBytes2B");
+    whole = await asked.record();
   });
 
-  it("has its own messages, with all scalar fields", async () => {
-    const sent = (await asked.lines("--topics", "SEND")).filter((it) => /AppendEntries/.test(it));
+  it("has its own messages, with all scalar fields", () => {
+    const sent = whole.lines({ topics: ["SEND"] }).filter((it) => /AppendEntries/.test(it));
     expect(sent.join()).toContain("…");
     for (const line of sent) {
       expect(line).toMatch(/\) \{type:"append_request" .*prevIndex:\d+ prevTerm:\d+/);
@@ -41,16 +43,16 @@ describe("a Raft with an adapter", () => {
     }
   });
 
-  it("has the fields of an object once in the table, and under each name in JSON", async () => {
-    const table = (await asked.lines("--state", "end")).join("\n");
+  it("has the fields of an object once in the table, and under each name in JSON", () => {
+    const table = whole.lines({ state: "end" }).join("\n");
     expect(table.match(/data\.heartbeats/g)).toHaveLength(1);
     expect(table).toMatch(/^makeRaft\S*\.data equals Member\.data$/m);
-    const { fields } = (await asked.json("--state", "end"))[0]!;
+    const { fields } = whole.ask<Line>({ state: "end" })[0]!;
     expect(Object.keys(fields).filter((name) => name.endsWith(".data"))).toHaveLength(2);
   });
 
-  it("delivers and applies at the indexes of its log", async () => {
-    const lines = (await asked.json("--topics", "CMIT")).map(({ text }) => text);
+  it("delivers and applies at the indexes of its log", () => {
+    const lines = whole.ask<Line>({ topics: ["CMIT"] }).map(({ text }) => text);
     expect(lines.slice(0, 2)).toEqual([
       "delivers index 2 (command 1)",
       "applied 99 at index 2 (command 1)",
@@ -65,7 +67,7 @@ describe("a Raft with an adapter", () => {
       ),
     );
     const args = ["--raft", "raft.mjs", "TestBasicAgree2B", "-n1", "--seed=1", "--no-report"];
-    const { stdout } = await start(args, { cwd });
+    const { stdout } = await execute(args, { cwd });
     expect(stdout).toMatch(/applied 100 at index 2 \(command 1\), but S\d applied "other"/);
     expect(stdout).toContain('applied "other" at index 2 (command 1)');
   });

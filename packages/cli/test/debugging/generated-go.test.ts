@@ -6,7 +6,7 @@ import { compileTests, type GoRun, GoRunner } from "@raft-stress/go";
 import { type CodeStep, placesOf, plainValue, type Scope, wholeRun } from "@raft-stress/timeline";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { atNight, repetition } from "../../../../scripts/tiers.mjs";
+import { engines, scaled } from "../../../../scripts/test-parameters.mjs";
 import {
   type GeneratedWrite,
   generatedFile,
@@ -122,14 +122,9 @@ async function recordSteps(lab: string, engine: "native" | "wasm", kind: "lab" |
 }
 
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => from + i);
-const batches = [
-  { engine: "native", from: 0, to: 20 },
-  ...atNight({ engine: "wasm", from: 0, to: 5 }),
-  ...repetition({
-    usual: [],
-    nightly: range(1, 6).map((i) => ({ engine: "native", from: 100 * i, to: 100 * i + 100 })),
-  }),
-] as { engine: "native" | "wasm"; from: number; to: number }[];
+const batches = (engines as ("native" | "wasm")[]).flatMap((engine) =>
+  range(0, scaled(1)).map((i) => ({ engine, from: 20 * i, to: 20 * i + 20 })),
+);
 
 const kinds = ["lab", "plain"] as const;
 const cases = batches.flatMap((batch) => kinds.map((kind) => ({ ...batch, kind })));

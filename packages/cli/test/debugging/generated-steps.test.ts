@@ -2,14 +2,14 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../scripts/test-parameters.mjs";
 import { runToAsk } from "../support/ask.ts";
 import { generateSteps, raftRunning, stepSupport } from "../support/generated-steps.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const programsPerRun = 60;
-const batches = repetition({ usual: [0], nightly: Array.from({ length: 10 }, (_, i) => i) });
+const batches = Array.from({ length: scaled(1) }, (_, i) => i);
 
 /** Every second program is compiled by tsc, and has a source map. */
 function projectOf(seeds: readonly number[], text: "plain" | "printing") {

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
-import { atNight, repetition } from "../../../../scripts/tiers.mjs";
+import { sample, scaled } from "../../../../scripts/test-parameters.mjs";
 import { type Line, runToAsk } from "../support/ask.ts";
 import {
   fieldPattern,
@@ -15,7 +15,7 @@ import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const programsPerRun = 72;
-const batches = repetition({ usual: [0], nightly: Array.from({ length: 20 }, (_, i) => i) });
+const batches = Array.from({ length: scaled(1) }, (_, i) => i);
 
 function projectOf(seeds: readonly number[], text: "plain" | "printing") {
   const compiled = seeds.filter(isCompiled).map((seed) => `p${seed}.ts`);
@@ -71,12 +71,15 @@ describe.each(batches)("generated programs, batch %i", (batch) => {
   const seeds = Array.from({ length: programsPerRun }, (_, i) => batch * programsPerRun + i);
   let asked: Awaited<ReturnType<typeof runToAsk>>;
   let printed: Write[];
-  let entries: Awaited<ReturnType<typeof asked.json>>;
+  let entries: readonly Line[];
+  let lines: readonly string[];
   beforeAll(async () => {
     printed = printedIn(readFileSync((await runToAsk(projectOf(seeds, "printing"))).log, "utf8"));
     expect(printed.length).toBeGreaterThan(50 * programsPerRun);
     asked = await runToAsk(projectOf(seeds, "plain"));
-    entries = await asked.json("--topics", "SETS");
+    const query = { topics: ["SETS"] };
+    const recorded = await asked.record({ windows: [], query });
+    [entries, lines] = [recorded.ask(query), recorded.lines(query)];
   });
 
   it("have exactly the writes, lines and values that they print", () => {
@@ -88,15 +91,15 @@ describe.each(batches)("generated programs, batch %i", (batch) => {
     }
   });
 
-  it("have the same entries in text and in JSON", async () => {
-    const shown = (await asked.lines("--topics", "SETS")).map((line) => {
+  it("have the same entries in text and in JSON", () => {
+    const shown = lines.map((line) => {
       const [, event, server] = /#(\d+) +(\S+) SETS /.exec(line)!;
       return [Number(event), server, / {2}at ([^ ,]+)/.exec(line)?.[1]];
     });
     expect(shown).toEqual(entries.map(({ event, server, stack }) => [event, server, stack[0]]));
   });
 
-  it.each(["list", ...atNight("a")])("have the printed writes of the field %s", async (name) => {
+  it.each(sample(["list", "a"], 1))("have the printed writes of the field %s", async (name) => {
     const { field } = printed.findLast((write) => write.field.startsWith(`${name}_`))!;
     // A write that changes nothing is found only by its name, and an alias has another one.
     const isFound = entries
@@ -107,7 +110,7 @@ describe.each(batches)("generated programs, batch %i", (batch) => {
     );
   });
 
-  it.each([...atNight(0.3), 0.9])(
+  it.each(sample([0.9, 0.3], 1))(
     "have the printed state after %f of the writes",
     async (share) => {
       const { event } = printed[Math.floor(share * printed.length)]!;

@@ -3,7 +3,7 @@ import type { ShownEvent } from "@raft-stress/results";
 import { withStorySteps } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { enginesOfTier, repetition } from "../../../../scripts/tiers.mjs";
+import { engines, sample } from "../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import type { PublicFailure } from "../../../results/test/findings.ts";
 import { newDirectory, runLines } from "../support/command.ts";
@@ -24,9 +24,7 @@ async function fail(BUG: string, command: string) {
   return { failure: run as unknown as PublicFailure, ask };
 }
 
-const failures = repetition({
-  usual: [["blocked-voter", "raft TestReElection2A -T 15s"]],
-  nightly: [
+const failures = [
     ["blocked-voter", "raft TestReElection2A -T 15s"],
     ["blocked-ticker", "raft TestInitialElection2A"],
     ["blocked-applier", "kv TestLateApply -T 15s"],
@@ -39,12 +37,11 @@ const failures = repetition({
     ["repeats", "raft TestSnapshotBasic2D"],
     ["log-panic", "raft TestSnapshotInstall2D"],
     ["append-lost", "kv TestLostAppend"],
-  ],
-});
+] as const;
 
 describe.runIf(has("linux", "go"))("a failed Go lab", () => {
-  describe.each(enginesOfTier)("on the engine %s", (engine) => {
-    it.each(failures)("has one time for each event of %s in %s", async (fault, command) => {
+  describe.each(engines)("on the engine %s", (engine) => {
+    it.each(sample(failures, 1))("has one time for each event of %s in %s", async (fault, command) => {
       const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);
       const steps = withStorySteps(
         failure.explanation?.steps ?? failure.evidence ?? [],

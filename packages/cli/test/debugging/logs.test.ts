@@ -15,13 +15,14 @@ import { gunzipSync } from "node:zlib";
 import { plainValue, stateAt, type Timeline, textOf, valueAt } from "@raft-stress/timeline";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { atNight, enginesOfTier } from "../../../../scripts/tiers.mjs";
+import { engines } from "../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
+import { copyToEdit } from "../../../go/test/support/go-directories.ts";
 import { readCached, writeCached } from "../../src/debugging/cache.ts";
 import { logsIn, newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
-import { fileOf } from "../support/rafts.ts";
+import { withoutRecordings, fileOf } from "../support/rafts.ts";
 
 /** Runs a test, and returns functions that ask its log. */
 async function run(command: string, cwd = newDirectory(), env = {}) {
@@ -90,24 +91,28 @@ function expectPrintedInPage(directory: string, path: string[]) {
 }
 
 describe("a TypeScript run", () => {
-  const cwd = newDirectory();
+  function runProbe(cwd = newDirectory()) {
+    cpSync(fileOf("packages/cli/test/fixtures/timeline/probe.mjs"), join(cwd, "probe.mjs"));
+    return run("--raft probe.mjs TestInitialElection2A -a", cwd);
+  }
+
   let asked: Awaited<ReturnType<typeof run>>;
   beforeAll(async () => {
-    cpSync(fileOf("packages/cli/test/fixtures/timeline/probe.mjs"), join(cwd, "probe.mjs"));
-    asked = await run("--raft probe.mjs TestReElection2A -a", cwd);
+    asked = await runProbe();
   });
 
   it("has the fields that it prints", () => expectPrinted(asked, ["Shaker", "#probe"]));
 
-  it("has the same entries as text and as JSON, whatever its log holds", async () => {
-    const { stdout } = await asked.ask("--topics", "SEND");
+  it("has the same entries as text and in a JSON file, whatever its log holds", async () => {
+    const { stdout, stderr } = await asked.ask("--topics", "RECV", "--topics", "SEND,RCV");
+    expect(stderr).toContain("no entry has the topic RCV; the usual ones are SETS");
+    expect(stderr).toContain("'SEND,RCV' replaces 'RECV'");
     const events = [...stdout.matchAll(/^ *\S+ #(\d+)/gm)].map(([, event]) => Number(event));
     expect(events.length).toBeGreaterThan(readFileSync(asked.log, "utf8").split(" SEND ").length);
-    expect(events).toEqual((await asked.json("--topics", "SEND")).map(({ event }) => event));
-    const misspelt = await asked.ask("--topics", "SEND,RCV");
-    expect(misspelt.stderr).toContain("no entry has the topic RCV; the usual ones are SETS");
-    const twice = await asked.ask("--topics", "RECV", "--topics", "SEND");
-    expect(twice.stderr).toContain("--topics takes one value, so 'SEND' replaces 'RECV'");
+    const file = join(newDirectory(), "new", "answer.json");
+    expect((await asked.ask("--topics", "SEND", "--json", file)).exitCode).toBe(0);
+    const lines = readFileSync(file, "utf8").trim().split("\n");
+    expect(lines.map((line) => JSON.parse(line).event)).toEqual(events);
   });
 
   it.each([
@@ -124,35 +129,29 @@ describe("a TypeScript run", () => {
     expect([stderr.trim(), exitCode]).toEqual([expect.stringMatching(message), 2]);
   });
 
-  it("creates the directory of its JSON file", async () => {
-    const file = join(asked.log, "..", "new", "answer.json");
-    expect((await asked.ask("--state", "end", "--json", file)).exitCode).toBe(0);
-    expect(readFileSync(file, "utf8")).toContain('"server":"S0"');
-  });
-
-  it("shows a new print, but refuses to answer from another run", { tags: "nightly" }, async () => {
+  it("shows a new print, but refuses to answer from another run", async () => {
+    const cwd = newDirectory();
+    const asked = await runProbe(cwd);
     change(join(cwd, "probe.mjs"), "let rounds = 0;", 'let rounds = 0; console.log("added");');
     const { stdout, stderr } = await asked.ask("--grep", "added", "--topics", "LOGS");
     expect(stdout).toMatch(/#\d+ +S2 INFO added {2}at probe.mjs:30/);
     expect(stderr).toContain("the code has changed");
     change(join(cwd, "probe.mjs"), "}, 40)", "}, 41)");
-    for (const question of ["--grep added", "--field Count", "--state end"]) {
+    for (const question of ["--grep added", "--field Count"]) {
       const refused = await asked.ask(...question.split(" "));
       expect([refused.stdout, refused.exitCode]).toEqual(["", 2]);
       expect(refused.stderr).toContain("the replay differs from the run in the log");
     }
     const partial = await asked.ask("--topics", "TEST");
-    expect(partial.stdout).toMatch(/#\d+ +test TEST disconnect S\d/);
+    expect(partial.stdout).toMatch(/#\d+ +test TEST \S/);
     expect(partial.stderr).toMatch(/the replay differs.*this answer is partial/s);
   });
 });
 
-it("answers from another run with the same failure, if only raft-stress has changed", {
-  tags: "nightly",
-}, async () => {
-  const { ask, log } = await run(
-    `--raft ${fileOf("examples/lab-style-buggy/raft.ts")} TestFigure8Unreliable2C -n 3`,
-  );
+it("answers from another run with the same failure, if only raft-stress has changed", async () => {
+  const cwd = copyToEdit(fileOf("examples/lab-style"));
+  change(join(cwd, "raft.ts"), "Index >= lastIndex", "Index > lastIndex");
+  const { ask, log } = await run("--raft raft.ts TestInitialElection2A", cwd, withoutRecordings);
   const edit = (field: string, value: string) =>
     writeFileSync(
       log,
@@ -217,12 +216,10 @@ describe.runIf(has("linux", "go"))("a Go run", () => {
     );
   });
 
-  it.each(["raft TestFailAgree2B", ...atNight("raft TestFailAgree2B --engine wasm")])(
-    "has the fields that it prints: %s",
-    async (command) => {
-      await expectPrinted(await run(`--go ${command} -a`, cwd), ["Raft", "probe"]);
-    },
-  );
+  it.each(engines)("has the fields that it prints: %s", async (engine) => {
+    const asked = await run(`--go raft TestFailAgree2B --engine ${engine} -a`, cwd);
+    await expectPrinted(asked, ["Raft", "probe"]);
+  });
 
   it("has the same events in its report, its log, the next command and the page", async () => {
     const { report, log, ask, json } = await run(
@@ -248,31 +245,37 @@ describe.runIf(has("linux", "go"))("a Go run", () => {
   });
 
   it("names the peer of a failed RPC that was sent long before the question's events", async () => {
-    const { json } = await run("--go raft TestBackup2B -a", fileOf("examples/go-lab"));
+    const { json } = await run("--go raft TestBackup2B -a", faultyLab());
     const drops = await json("--topics", "DROP");
     const near = await json("--around", `${drops.at(-1).event}`);
     expect(drops).toEqual(expect.arrayContaining(near.filter(({ topic }) => topic === "DROP")));
   });
 
+  let election: ReturnType<typeof run> | undefined;
+  function runElection() {
+    election ??= run("--go raft TestInitialElection2A -a", cwd);
+    return election;
+  }
+
   it("shows a channel in a value as not read, instead of null", async () => {
-    const { ask } = await run("--go raft TestInitialElection2A -a", cwd);
+    const { ask } = await runElection();
     const { stdout } = await ask("--topics", "CHAN", "--grep", "done");
     expect(stdout).toContain("done:<chan bool, not read>");
   });
 
   it("shows a write that a loop repeats, also if nothing is recorded in between", async () => {
-    const { json } = await run("--go raft TestInitialElection2A -a", cwd);
+    const { json } = await runElection();
     const writes = await json("--field", "Any", "--servers", "1", "--grep", "probe.go:57");
     expect(writes.map(({ changes }) => changes.length)).toEqual([1, 0]);
   });
 
   it("shows what Kill writes as a write of its server", async () => {
-    const { ask } = await run("--go raft TestPersist12C -a", fileOf("examples/go-lab"));
+    const { ask } = await run("--go raft TestPersist12C -a", faultyLab());
     const { stdout } = await ask("--field", "dead", "--servers", "1");
     expect(stdout).toMatch(/S1 g\d+ +SETS rf\.dead = 1/);
   });
 
-  it.each(enginesOfTier)("ends at a panic, before a deferred cleanup: %s", async (engine) => {
+  it.each(engines)("ends at a panic, before a deferred cleanup: %s", async (engine) => {
     const { json } = await run(`--go raft TestPanicsLate --engine ${engine}`, cwd);
     const states = await json("--state", "end", "--field", "commitIndex");
     expect(states.map(({ down, fields }) => [down, fields["Raft.commitIndex"]])).toEqual(
@@ -312,9 +315,7 @@ describe.runIf(has("linux", "go"))("a Go run", () => {
     expect(await addsFile({ CHATTY: "1" })).toBe(true);
   });
 
-  it("follows an operation through a service with several groups", {
-    tags: "nightly",
-  }, async () => {
+  it("follows an operation through a service with several groups", async () => {
     const { json } = await run("--go kv TestTwoGroups -a", faultyLab());
     const calls = await json("--topics", "CALL");
     const [, value] = /, ("[^"]+")/.exec(
@@ -331,22 +332,6 @@ describe.runIf(has("linux", "go"))("a Go run", () => {
     const states = await json("--state", "end");
     expect(states.filter(({ down }) => down)).toEqual([]);
     expect(new Set(states.map(({ server }) => server.split("/")[0])).size).toBe(2);
-  });
-
-  it("shows what the library of real servers reports, and their own code", {
-    tags: "nightly",
-  }, async () => {
-    const { json, ask } = await run(
-      "--go . TestClusterWeather --plan cluster:3 -a",
-      fileOf("examples/hashicorp-raft"),
-    );
-    const [{ event, server }] = await json("--field", "role", "--grep", "leader");
-    const { stdout } = await ask("--state", `${event}`, "--servers", server);
-    expect(stdout).toMatch(/^raft.role +"leader"$/m);
-    const applied = await ask("--code", "end", "--field", "Values", "--servers", server);
-    expect(applied.stdout).toMatch(/s\.Values\[c\.Key\] = c\.Value +s\.Values\["k\d+"\] = "v/);
-    const [printed] = await json("--grep", "entering leader state");
-    expect(printed).toMatchObject({ server, topic: "LOGS" });
   });
 });
 

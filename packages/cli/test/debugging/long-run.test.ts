@@ -40,9 +40,7 @@ describe.runIf(has("linux", "go"))("through the command", () => {
     expect(stdout).toContain("t.Fatal(time.Since(start))");
   });
 
-  it("records the same run of busy goroutines, and keeps it until a file changes", {
-    tags: "nightly",
-  }, async () => {
+  it("records the same run of busy goroutines, and keeps it until a file changes", async () => {
     const log = await logOf("TestBusy", "in-turn");
     edit(log, /^real milliseconds: .*/m, "real milliseconds: 60000");
     const question = "--code end --state end";

@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { atNight } from "../../../../scripts/tiers.mjs";
+import { engines } from "../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
-import { copyToEdit } from "../../../go/test/support/go-directories.ts";
-import { newDirectory } from "../support/command.ts";
+import { copyToEdit, goSourcesIn, replaceIn, sharedFixture } from "../../../go/test/support/go-directories.ts";
+import { logsIn, newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
 import { fileOf } from "../support/rafts.ts";
@@ -42,15 +42,16 @@ function copyOf(directory: string, file: string, from: string, to: string) {
 }
 
 describe("the next command for TypeScript", () => {
-  const withSourceLines = "--raft raft.ts -n 1 --explain-budget 1h";
+  // For a page, the lines of a stall are recorded without a search.
+  const agreement = "--raft raft.ts TestBasicAgree2B -n 1 --report";
 
-  it.each(["votedFor", "ballot"])("shows the votes in a field called %s", async (name) => {
+  it("shows the votes in a field with another name", async () => {
     const cwd = copyOf("examples/lab-style", "raft.ts", "= this.votedFor ===", "= true || 0 ===");
     const code = readFileSync(join(cwd, "raft.ts"), "utf8");
-    writeFileSync(join(cwd, "raft.ts"), code.replaceAll(/(?<=this\.|private )votedFor/g, name));
+    writeFileSync(join(cwd, "raft.ts"), code.replaceAll(/(?<=this\.|private )votedFor/g, "ballot"));
     const { question, answer } = await next("--raft raft.ts TestManyElections2A -n 99", cwd);
     expect(question).toMatch(/^--code \S+$/);
-    expect(answer).toMatch(new RegExp(`this.${name} = \\d \\(was \\d\\)`));
+    expect(answer).toMatch(/this.ballot = \d \(was \d\)/);
   });
 
   it("shows the line at which handlers pile up behind a lock made of promises", async () => {
@@ -65,7 +66,7 @@ describe("the next command for TypeScript", () => {
     },`;
     const handler = "AppendEntries: (args: AppendEntriesArgs) => this.appendEntries(args),";
     const cwd = copyOf("examples/lab-style", "raft.ts", handler, locked);
-    const { report, answer } = await next(`TestBasicAgree2B ${withSourceLines}`, cwd);
+    const { report, answer } = await next(agreement, cwd);
     expect(report).toMatch(/waits: .* await previous;\n +\(a handler of S\d .*; one of \d+/);
     expect(answer).toContain("await previous;");
   });
@@ -81,7 +82,7 @@ describe("the next command for TypeScript", () => {
     }`;
     const handler = "(message, from) => node.receive(from, message)";
     const cwd = copyOf("examples/existing", "raft.ts", handler, locked);
-    expect(await failure(`TestBasicAgree2B ${withSourceLines}`, cwd)).toMatch(
+    expect(await failure(agreement, cwd)).toMatch(
       /waits: .* await previous;\n +\(a handler of S\d .*; one of \d+/,
     );
   });
@@ -94,7 +95,7 @@ describe("the next command for TypeScript", () => {
         ${send}
         if (this.commitIndex < 1) release();`;
     const cwd = copyOf("examples/lab-style", "raft.ts", send, locked);
-    expect(await failure(`TestBasicAgree2B ${withSourceLines}`, cwd)).toMatch(
+    expect(await failure(agreement, cwd)).toMatch(
       /waits: .* await this\.lock;\n +\(a sender of S\d /,
     );
   });
@@ -105,7 +106,7 @@ describe("the next command for TypeScript", () => {
     change(join(cwd, "raft.ts"), "this.commitIndex = index;", "");
     const lines = readFileSync(join(cwd, "raft.ts"), "utf8").split("\n");
     const metrics = lines.findIndex((line) => line.includes("this.replies")) + 1;
-    const report = await failure(`TestBasicAgree2B ${withSourceLines}`, cwd);
+    const report = await failure(agreement, cwd);
     const [, line] = /received S\d's reply .* raft\.ts:(\d+)$/m.exec(report)!;
     expect(Number(line)).toBeGreaterThan(metrics);
   });
@@ -113,13 +114,12 @@ describe("the next command for TypeScript", () => {
   it("names the wait of an applier only if a commit has not woken it", async () => {
     const wakeUp = "this.commitIndex = index;\n    this.commitIndexChanged.notifyAll();";
     const asleep = copyOf("examples/lab-style", "raft.ts", wakeUp, "this.commitIndex = index;");
-    const command = `TestBasicAgree2B ${withSourceLines}`;
-    expect(await failure(command, asleep)).toMatch(/waits: .* await this\.commitIndexChanged/);
+    expect(await failure(agreement, asleep)).toMatch(/waits: .* await this\.commitIndexChanged/);
     const idle = copyOf("examples/lab-style", "raft.ts", "index > this.commitIndex &&", "false &&");
-    expect(await failure(command, idle)).not.toContain("waits:");
+    expect(await failure(agreement, idle)).not.toContain("waits:");
     const bound = "this.lastApplied < this.commitIndex";
     const woken = copyOf("examples/lab-style", "raft.ts", bound, `${bound} - 1`);
-    expect(await failure(command, woken)).not.toContain("waits:");
+    expect(await failure(agreement, woken)).not.toContain("waits:");
   });
 
   it("shows a refused vote if no leader is elected", async () => {
@@ -181,61 +181,65 @@ describe("the next command for TypeScript", () => {
   });
 });
 
+const preset = "saved = persisted{VotedFor: none}";
+
+/** The variable BUG selects a bug, so that the lab is compiled once. */
+function labWithBugs(): string {
+  const sources = goSourcesIn(fileOf("examples/go-lab"));
+  sources.set("raft/bug.go", 'package raft\nimport "os"\nvar bug = os.Getenv("BUG")\n');
+  const when = (name: string, code: string) => `\nif bug == "${name}" {\n${code}\n}\n`;
+  const panics = when("panics", 'if index == 30 { panic("thirty") }');
+  replaceIn(sources, "raft/raft.go", "rf.lastApplied = index\n", `$&${panics}`);
+  // The restart and the load are then separate events, as after a preemption.
+  const slowPreset = when("presets-vote", `time.Sleep(time.Microsecond)\n${preset}`);
+  replaceIn(sources, "raft/raft.go", "var saved persisted", `$&${slowPreset}`);
+  const countsRefusals = when(
+    "counts-refusals",
+    `rf.matchIndex[peer] = rf.log.last()
+    if rf.matchIndex[peer] >= rf.commitIndex {
+      rf.commitIndex = rf.matchIndex[peer]
+    }`,
+  );
+  replaceIn(sources, "raft/replication.go", "\tif reply.Success {", `${countsRefusals}$&`);
+  return sharedFixture("next-lab", sources);
+}
+
 describe.runIf(has("linux", "go"))("the next command for Go", () => {
-  it.each([
-    ["two-votes", "raft TestManyElections2A -n 30", /^--code /, /votedFor = \d \(was \d\)/],
-    ["append-lost", "kv TestLostAppend", /^--code /, /result.op != op .* yes: \{Kind/],
-    ["blocked-applier", "kv TestLateApply -T 15s", /^--code /, /waiter <- result +CHAN waiter/],
-    ["no fault", "kv TestStateAfterRestart -T 100ms", /--around /, /FAIL still running/],
-    ...atNight(
+  describe.each(engines)("on the engine %s", (engine) => {
+    it.each([
       ["no-commit", "raft TestBasicAgree2B", /^--code /, /rf.matched\(peer, /],
-      ["no-commit", "raft TestBasicAgree2B --engine wasm", /^--code /, /rf.matched\(peer, /],
-      [
-        "append-lost",
-        "kv TestLostAppend --engine wasm",
-        /^--code /,
-        /result.op != op .* yes: \{Kind/,
-      ],
-      ["no-commit", "raft TestPartitions2X", /^--code /, /rf.matched\(peer, /],
-    ),
-  ])("of %s in %s", async (BUG, command, wanted, shown) => {
-    const { question, answer } = await next(`-n 2 --go ${command}`, faultyLab(), { BUG });
-    expect(question).toMatch(wanted);
-    expect(answer).toMatch(shown);
+      ["append-lost", "kv TestLostAppend", /^--code /, /result.op != op .* yes: \{Kind/],
+      ["blocked-applier", "kv TestLateApply -T 15s", /^--code /, /waiter <- result +CHAN waiter/],
+      ["no fault", "kv TestStateAfterRestart -T 100ms", /--around /, /FAIL still running/],
+    ])("of %s in %s", async (BUG, test, wanted, shown) => {
+      const command = `-n 2 --go ${test} --engine ${engine}`;
+      const { question, answer } = await next(command, faultyLab(), { BUG });
+      expect(question).toMatch(wanted);
+      expect(answer).toMatch(shown);
+    });
   });
 
   it("shows what led to a panic, and the rest on request", async () => {
-    const line = "rf.lastApplied = index\n";
-    const panics = `${line}if index == 30 { panic("thirty") }\n`;
-    const cwd = copyOf("examples/go-lab", "raft/raft.go", line, panics);
-    const { answer } = await next("--go raft TestUnreliableAgree2C -n 1", cwd);
+    const { answer } = await next("--go raft TestUnreliableAgree2C -n 1", labWithBugs(), { BUG: "panics" });
     expect(answer).toMatch(/if index == 30 .* yes: 30 == 30$/m);
     expect(answer).toMatch(/ add --topics all$/m);
   });
 
   it("shows the save and the load of a vote that a restart has lost", async () => {
-    const preset = "saved := persisted{VotedFor: none}";
-    // The restart and the load are then separate events, as after a preemption.
-    const slowPreset = `time.Sleep(time.Microsecond)\n${preset}`;
-    const cwd = copyOf("examples/go-lab", "raft/raft.go", "var saved persisted", slowPreset);
     const plan = "--plan 'servers:3 split:02/12 restartVoters:2 wait:1200'";
-    const { answer } = await next(`--go raft TestElectionsUnderFire2X -n 20 ${plan}`, cwd);
+    const command = `--go raft TestElectionsUnderFire2X -n 20 ${plan}`;
+    const { answer } = await next(command, labWithBugs(), { BUG: "presets-vote" });
     expect(answer).toMatch(/rf\.votedFor = 0 \(was -1\).* SAVE /s);
     expect(answer).toContain(preset);
   });
 
   it("begins with the write that changed commitIndex, and not with a repetition", async () => {
-    const line = "\tif reply.Success {";
-    const countsRefusals = `rf.matchIndex[peer] = rf.log.last()
-      if rf.matchIndex[peer] >= rf.commitIndex {
-        rf.commitIndex = rf.matchIndex[peer]
-      }\n${line}`;
-    const cwd = copyOf("examples/go-lab", "raft/replication.go", line, countsRefusals);
     const steps = "elect:0 isolate:0 submit:2 wait:100 crash:1234 restart:0 heal start:1234";
     const plan = `--plan 'servers:5 ${steps} elect:0 wait:500'`;
     const { report, question, answer } = await next(
       `--go raft TestRandomWeather2X -n 3 ${plan}`,
-      cwd,
+      labWithBugs(),
+      { BUG: "counts-refusals" },
     );
     const [first] = /\d+/.exec(question)!;
     expect(report).toMatch(new RegExp(`#${first} .* set rf.commitIndex to 2`));
@@ -253,35 +257,54 @@ describe.runIf(has("linux", "go"))("the next command for Go", () => {
     const { stdout } = await execute(["logs", log!, "--grep", write!, "--around", "end"], { cwd });
     expect(stdout).toContain("SETS rf.role");
   });
+});
 
+describe.runIf(has("linux", "go"))("real servers", () => {
   const early = 'if r.PathValue("value") != "" && node.State() == raft.Leader { return "", nil }';
-  let faultyServer: string | undefined;
 
-  /** Both bugs are in one copy, because each copy is compiled. */
+  /** The variable BUG selects a bug, so that the server is compiled once. */
   function server(): string {
-    if (faultyServer !== undefined) return faultyServer;
-    const waits = "\t\tif err := future.Error(); err != nil {";
+    const sources = goSourcesIn(fileOf("examples/hashicorp-raft"));
     // The trial run ends earlier.
     const hangs = "if time.Since(began) > 30*time.Second { select {} }";
-    const bugs = `if os.Getenv("BUG") == "hangs" {\n${hangs}\n} else {\n${early}\n}`;
-    faultyServer = copyOf("examples/hashicorp-raft", "main.go", waits, `${bugs}\n${waits}`);
-    change(join(faultyServer, "main.go"), "func main(", "var began = time.Now()\n\nfunc main(");
-    return faultyServer;
+    const bugs = `if bug == "hangs" {\n${hangs}\n} else if bug == "early" {\n${early}\n}`;
+    replaceIn(sources, "main.go", "\t\tif err := future.Error(); err != nil {", `${bugs}\n$&`);
+    const variables = 'var began, bug = time.Now(), os.Getenv("BUG")';
+    replaceIn(sources, "main.go", "func main(", `${variables}\n\n$&`);
+    return sharedFixture("next-server", sources);
   }
 
-  it("shows the handler of real servers that never answers", { tags: "nightly" }, async () => {
+  it("have a next command that shows the handler that never answers", async () => {
     const command = "--go . TestClusterPartitions -n 2 --plan 'cluster:3 wait:31000'";
     const { report, answer } = await next(command, server(), { BUG: "hangs" });
     expect(report).toContain("was applied, but returned no answer in time");
     expect(answer).toContain("select {}");
   });
 
-  it("shows the write that real servers have lost", { tags: "nightly" }, async () => {
+  it("have a next command that shows the write that they have lost", async () => {
     const plan = "--plan 'cluster:3 isolate:L write:L:1 wait:1000'";
-    const { report, answer } = await next(`--go . TestClusterPartitions -n 5 ${plan}`, server());
+    const command = `--go . TestClusterPartitions -n 5 ${plan}`;
+    const { report, answer } = await next(command, server(), { BUG: "early" });
     const [, key, value] = /but Put\((k\d+), (v\d+)\)/.exec(report)!;
     expect(answer).toContain(`${early}  yes: "${value}" != ""`);
     expect(report).toContain(`Put(${key}, ${value}) was acknowledged, but no replica applied it`);
     expect(answer.match(/(?<=Key\W+)k\d+/g)).toEqual([key]);
+  });
+
+  it("show what their library reports, and their own code", async () => {
+    const [cwd, out] = [server(), newDirectory()];
+    const command = `${usual} --go . TestClusterWeather --plan cluster:3 -n 1 -a`;
+    await execute([...words(command), "-o", out], { cwd });
+    const ask = async (question: string) =>
+      (await execute(["logs", join(out, logsIn(out)[0]!), ...words(question)], { cwd })).stdout;
+    const first = async (question: string) =>
+      JSON.parse((await ask(`${question} --json -`)).split("\n")[0]!);
+    const { event, server: leader } = await first("--field role --grep leader");
+    expect(await ask(`--state ${event} --servers ${leader}`)).toMatch(/^raft.role +"leader"$/m);
+    expect(await ask(`--code end --field Values --servers ${leader}`)).toMatch(
+      /s\.Values\[c\.Key\] = c\.Value +s\.Values\["k\d+"\] = "v/,
+    );
+    const printed = await first("--grep 'entering leader state'");
+    expect(printed).toMatchObject({ server: leader, topic: "LOGS" });
   });
 });

@@ -5,8 +5,9 @@ import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has, pathOf } from "../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../scripts/tiers.mjs";
+import { engines } from "../../../../scripts/test-parameters.mjs";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
+import { searchLimits } from "../../src/subjects/go/recording/find-again.ts";
 import { logsIn, newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
@@ -26,7 +27,7 @@ async function run(cwd: string, ...args: string[]) {
   return { text: stdout.replaceAll(/ +/g, " "), stderr, exitCode };
 }
 
-describe.runIf(has("linux", "go")).each(enginesOfTier)(
+describe.runIf(has("linux", "go")).each(engines)(
   "a plain Go test on the engine %s",
   (engine) => {
     let cwd: string;
@@ -170,11 +171,10 @@ describe.runIf(has("linux", "go")).each(enginesOfTier)(
       expect((await test("TestStack", "--code-hooks")).text).toContain(plain);
     });
 
-    if (engine === "wasm") return;
-
-    it("answers what needs no hooks if the failure is not found again", {
-      tags: "nightly",
-    }, async () => {
+    it("answers what needs no hooks if the failure is not found again", async () => {
+      const { runs } = searchLimits;
+      onTestFinished(() => void Object.assign(searchLimits, { runs }));
+      searchLimits.runs = 10;
       const { text, stderr } = await ask("TestPassesWithHooks", "--code end");
       expect(stderr).toContain("the failure was not found again");
       expect(text).toContain("LOGS no hooks at recorded_test.go:70");
@@ -297,7 +297,6 @@ describe("the hooks of a plain Go test", () => {
 
   it.runIf(has("linux", "go"))(
     "are left out with the real error if they do not compile",
-    { tags: "nightly" },
     async () => {
       const cwd = copyOfFixture();
       writeFileSync(join(cwd, "clash.go"), "package recorded\n\nvar raftStressNote int\n");
@@ -351,7 +350,7 @@ func TestStops(t *testing.T) {
     );
   });
 
-  it.runIf(has("linux", "go")).each(enginesOfTier)(
+  it.runIf(has("linux", "go")).each(engines)(
     "leave the stalls as they are on %s, although they prevent inlining",
     async (engine) => {
       const command =
@@ -402,7 +401,6 @@ func TestRandom(t *testing.T) { t.Fatal("drew", early, rand.Int()) }`;
 
   it.runIf(has("linux", "go", "cc"))(
     "record a data race in a file with cgo",
-    { tags: "nightly" },
     async () => {
       const cwd = newDirectory();
       const files = {

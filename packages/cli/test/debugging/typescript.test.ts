@@ -107,23 +107,23 @@ const projectWith = (directory: string) =>
 
 describe("a Raft of the user", () => {
   let asked: Awaited<ReturnType<typeof runToAsk>>;
+  let whole: Awaited<ReturnType<typeof asked.record>>;
   beforeAll(async () => {
     asked = await runToAsk(projectWith("src"), "TestPersist12C");
+    whole = await asked.record();
   });
-  const firstLines = async (field: string) =>
-    (await asked.json("--field", field, "--servers", "0"))
+  const writesOf = (field: string) =>
+    whole.ask<Line>({ field }).filter(({ server }) => server === "S0");
+  const firstLines = (writes: readonly Line[]) =>
+    writes
       .filter(({ atMs }) => atMs <= 60)
       .map(({ text, stack }) => `${text} ${stack[0] ?? ""}`.trim());
 
   it.each([
     ["side", ['this.side = "odd" (was "none") parts.mjs:6']],
     ["beats", ["this.beats = 1 (was 0) parts.mjs:13"]],
-    ["self.steps", ["self.steps = 1 parts.mjs:13"]],
     ["ballot", ["this.ballot.value = 3 (was 0) parts.mjs:37"]],
     ["mood", ["this.mood = {tasks:2} (was {naps:1}) parts.mjs:37"]],
-    ["limit", ["Settings.limit = 5, after its start"]],
-    ["ceiling", ["constant.ceiling = 7, after its start"]],
-    ["isFinished", ["this.isFinished = true parts.mjs:16"]],
     ["calls", ["parts:18#2.calls = 1 (was 0) parts.mjs:20"]],
     ["secret", ["this.#secret = 42 (was 0) vault.mjs:7"]],
     ["merged", ["Classic.merged = 1, by a line that is not recorded"]],
@@ -134,20 +134,29 @@ describe("a Raft of the user", () => {
         "this.#timer = <Timeout, not read> parts.mjs:8",
       ],
     ],
-  ])("shows the writes of %s", async (field, expected) => {
-    expect((await firstLines(field)).slice(-expected.length)).toEqual(expected);
+  ])("shows the writes of %s", (field, expected) => {
+    expect(firstLines(writesOf(field)).slice(-expected.length)).toEqual(expected);
   });
 
-  it("tells apart the callers of one write, in a loop, a statement and after awaits", async () => {
-    const writes = await asked.json("--field", "paces", "--servers", "0");
-    const callers = writes
+  it.each([
+    ["self.steps", ["self.steps = 1 parts.mjs:13"]],
+    ["limit", ["Settings.limit = 5, after its start"]],
+    ["ceiling", ["constant.ceiling = 7, after its start"]],
+    ["isFinished", ["this.isFinished = true parts.mjs:16"]],
+  ])("records the writes of %s for a question that names it", async (field, expected) => {
+    const writes = await asked.json("--field", field, "--servers", "0");
+    expect(firstLines(writes).slice(-1)).toEqual(expected);
+  });
+
+  it("tells apart the callers of one write, in a loop, a statement and after awaits", () => {
+    const callers = writesOf("paces")
       .filter(({ atMs, stack }) => atMs <= 60 && stack[0] === "parts.mjs:41")
       .map(({ stack }) => stack.findLast((place) => place.startsWith("parts.mjs")));
     expect(callers).toEqual([45, 46, 45, 46, 47, 48, 49, 50].map((line) => `parts.mjs:${line}`));
   });
 
-  it("shows the caller of a stub", async () => {
-    const { stack } = (await asked.json("--topics", "SEND"))[0]!;
+  it("shows the caller of a stub", () => {
+    const { stack } = whole.ask<Line>({ topics: ["SEND"] })[0]!;
     expect(stack.slice(0, 3)).toEqual(["parts.mjs:30", "parts.mjs:29", "parts.mjs:28"]);
     expect(stack).toContain("src/node.ts:129");
   });
@@ -160,8 +169,8 @@ describe("a Raft of the user", () => {
   });
 
   it("has the same commits as a Raft in node_modules, whose state() reports them", async () => {
-    const commitsOf = async ({ json }: typeof asked) => {
-      const commits = (await json("--field", "commitIndex")).flatMap(({ event, server, changes }) =>
+    const commitsIn = (writes: readonly Line[]) => {
+      const commits = writes.flatMap(({ event, server, changes }) =>
         changes.flatMap(({ field, value }) =>
           field.endsWith(".commitIndex") && value !== 0
             ? [[`${event} ${server}`, value] as const]
@@ -170,16 +179,14 @@ describe("a Raft of the user", () => {
       );
       return new Map(commits);
     };
-    const own = await commitsOf(asked);
+    const own = commitsIn(whole.ask({ field: "commitIndex" }));
     expect(own.size).toBeGreaterThan(10);
     const library = await runToAsk(projectWith("node_modules/raft"), "TestPersist12C");
-    expect(await commitsOf(library)).toEqual(own);
+    expect(commitsIn(await library.json("--field", "commitIndex"))).toEqual(own);
   });
 
-  it("answers each question as a recording of the whole run does", {
-    tags: "nightly",
-  }, async () => {
-    const all = await asked.json();
+  it("answers each question as a recording of the whole run does", async () => {
+    const all = whole.ask<Line>();
     const { event } = all[Math.floor(0.8 * all.length)]!;
     expect(event).toBeGreaterThan(450);
     const around = await asked.json("--around", `${event}`);

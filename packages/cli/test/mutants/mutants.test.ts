@@ -11,7 +11,7 @@ import {
   labStyle,
   writeRaft,
 } from "../../../../mutants/index.mjs";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { sample } from "../../../../scripts/test-parameters.mjs";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { failures, runAll } from "../support/rafts.ts";
 
@@ -37,7 +37,7 @@ const titled = mutants
   .filter(({ caughtBy }) => caughtBy.length > 0)
   .map((mutant) => ({
     ...mutant,
-    caughtBy: repetition({ usual: mutant.caughtBy.slice(0, 1), nightly: mutant.caughtBy }),
+    caughtBy: sample(mutant.caughtBy, 1),
   }))
   .map((mutant) => [mutant.name, mutant.caughtBy.join(", "), mutant] as const);
 

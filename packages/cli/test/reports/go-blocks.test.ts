@@ -5,7 +5,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../support/command.ts";
+import { newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 
 const cwd = join(import.meta.dirname, "../fixtures/go-blocks");
 
@@ -14,7 +15,7 @@ async function blocksOf(...args: readonly string[]): Promise<ReadonlyMap<string,
   const output = newDirectory();
   const summary = join(output, "summary.md");
   const options = ["-n", "2", "-o", output, "--summary", summary, "--explain-budget", "0.001ms"];
-  await start(["--go", ".", ...options, ...args], { cwd });
+  await execute(["--go", ".", ...options, ...args], { cwd });
   const sections = readFileSync(summary, "utf8").matchAll(
     /^### `([^\n]*)`\n\n```text\n(.*?)```/gms,
   );

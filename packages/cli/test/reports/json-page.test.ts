@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { recipes } from "../subjects/exec/runners/recipes.mjs";
-import { start } from "../support/command.ts";
+import { type ExecutionOptions, execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -30,8 +30,8 @@ function fieldsOf(value: unknown): readonly string[] {
   ]);
 }
 
-async function expectDocumented(args: readonly string[], options?: Parameters<typeof start>[1]) {
-  const { stdout } = await start([...args, "-n", "2", "--seed", "1", "--json", "-"], options);
+async function expectDocumented(args: readonly string[], options?: ExecutionOptions) {
+  const { stdout } = await execute([...args, "-n", "2", "--seed", "1", "--json", "-"], options);
   const lines = stdout.split("\n").map((line) => JSON.parse(line));
   expect(new Set(lines.map(({ type }) => type))).toEqual(new Set(["start", "run", "summary"]));
   for (const line of lines) {

@@ -1,7 +1,9 @@
 import { join } from "node:path";
+import type { Scope } from "@raft-stress/timeline";
 import { expect } from "vitest";
 import { logsIn, newDirectory } from "./command.ts";
 import { execute } from "./in-process.ts";
+import { recordRun } from "./recorded-run.ts";
 
 /** An entry, or a server's state. */
 export interface Line {
@@ -15,7 +17,10 @@ export interface Line {
   readonly fields: object;
 }
 
-/** Runs a test of the Raft in a directory, and returns functions that ask its log. */
+/**
+ * Runs a test of the Raft in a directory, and returns functions that ask its log. `lines` and `json`
+ * replay the run for each question, and `record` once for many.
+ */
 export async function runToAsk(cwd: string, test = "TestInitialElection2A") {
   const out = newDirectory();
   const args = ["--raft", "raft.mjs", test, "-n1", "--seed=1", "-a", "-o", out, "--no-report"];
@@ -29,5 +34,5 @@ export async function runToAsk(cwd: string, test = "TestInitialElection2A") {
   };
   const json = async (...question: string[]): Promise<Line[]> =>
     (await lines(...question, "--json", "-")).map((line) => JSON.parse(line));
-  return { log, lines, json };
+  return { log, lines, json, record: (scope?: Scope) => recordRun(log, { cwd }, scope) };
 }

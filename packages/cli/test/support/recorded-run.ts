@@ -10,6 +10,7 @@ import { createPaints } from "../../src/terminal/output.ts";
 import { asCommand, type ExecutionOptions } from "./in-process.ts";
 
 const asJson = { isJson: true, isWhole: true, width: 200, paint: createPaints(false) };
+const asText = { ...asJson, isJson: false, isWhole: false };
 
 /**
  * `options` must have the directory and the variables of the command that wrote the log. `logs`
@@ -35,5 +36,7 @@ export async function recordRun(log: string, options: ExecutionOptions, scope: S
     /** Returns the lines that `logs --json` prints for a question. */
     ask: <Line>(question: Question = {}): Line[] =>
       answer(timeline, question, asJson).map((line) => JSON.parse(line)),
+    /** Returns the lines that `logs` prints for a question. */
+    lines: (question: Question) => answer(timeline, question, asText),
   };
 }

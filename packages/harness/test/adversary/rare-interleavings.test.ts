@@ -48,6 +48,7 @@ const plain: RunSettings = {
   traceLevel: "none",
   archive: false,
   checkDeterminism: false,
+  confirmFailures: false,
 };
 
 describe("adversarial scheduling", () => {
@@ -57,10 +58,10 @@ describe("adversarial scheduling", () => {
       const makeRaft = await importRaft(
         writeRaft(builtIn, join(directory, name.replaceAll(" ", "-")), fault),
       );
-      const failed = async (settings: RunSettings) => {
+      const failed = async (settings: RunSettings, enough = Number.POSITIVE_INFINITY) => {
         let count = 0;
         for (const test of tests) {
-          for (let number = 1; number <= runs; number++) {
+          for (let number = 1; number <= runs && count < enough; number++) {
             const { outcome } = await harness.runIteration(
               jobOf(harness, test, number),
               makeRaft,
@@ -71,9 +72,8 @@ describe("adversarial scheduling", () => {
         }
         return count;
       };
-      const ordinary = await failed(plain);
-      const adversarial = await failed({ ...plain, checks: "race" });
-      expect(adversarial).toBeGreaterThan(Math.max(2, 2 * ordinary));
+      const enough = 1 + Math.max(2, 2 * (await failed(plain)));
+      expect(await failed({ ...plain, checks: "race" }, enough)).toBe(enough);
     },
   );
 });

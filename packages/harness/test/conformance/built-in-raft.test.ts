@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../scripts/test-parameters.mjs";
 import { makeRaft } from "../../../raft/src/index.ts";
 import type { IterationResult } from "../../src/run-types.ts";
 import { labTests } from "../../src/scenarios/lab/index.ts";
@@ -33,7 +33,7 @@ describe("the built-in Raft", () => {
     "passes %s under adversarial scheduling",
     async (name) => {
       const outcomes: string[] = [];
-      for (let seed = 21; seed <= repetition({ usual: 22, nightly: 30 }); seed++) {
+      for (let seed = 21; seed <= 20 + scaled(2); seed++) {
         const { outcome, failure, schedule } = await run(name, makeRaft, {
           seed,
           checks: "race",

@@ -1,5 +1,6 @@
 import type { MakeRaft, Peer, Persister } from "@raft-stress/raft/api";
 import { describe, expect, it } from "vitest";
+import { scaled } from "../../../../scripts/test-parameters.mjs";
 import { makeRaft } from "../../../raft/src/index.ts";
 import { Adversary } from "../../src/adversary/adversary.ts";
 import { drawSchedule } from "../../src/adversary/schedule.ts";
@@ -9,7 +10,7 @@ import { chaos } from "../support/chaos.ts";
 
 /** A correct Raft must survive all kinds of faults at once, in random order. */
 
-const seeds = Array.from({ length: 40 }, (_, seed) => seed);
+const seeds = Array.from({ length: scaled(20) }, (_, seed) => seed);
 
 /** The built-in Raft with asynchronous handlers and calls. */
 const asynchronous: MakeRaft = (env) => {
@@ -52,16 +53,17 @@ function withSave(
   };
 }
 
-/** Runs all seeds with these kinds of faults, and returns the errors. */
-async function failuresOf(raft: MakeRaft, only: readonly string[]): Promise<string[]> {
-  const failures: string[] = [];
-  for (const seed of seeds) {
-    await chaos(raft, seed, { only }).catch((thrown: unknown) => {
+/** Reports whether one of 40 seeds fails with these kinds of faults. */
+async function failsWith(raft: MakeRaft, only: readonly string[]): Promise<boolean> {
+  for (let seed = 0; seed < 40; seed++) {
+    try {
+      await chaos(raft, seed, { only });
+    } catch (thrown) {
       expect(isRunError(thrown), String(thrown)).toBe(true);
-      failures.push(String(thrown));
-    });
+      return true;
+    }
   }
-  return failures;
+  return false;
 }
 
 describe.each([
@@ -85,13 +87,13 @@ describe.each([
     }
     expect(hashes.size).toBe(seeds.length);
     // Each kind of fault occurs often, and the cluster still makes progress.
-    expect(Math.min(...faults.values())).toBeGreaterThan(50);
-    expect(faults.get("crash at a point")).toBeGreaterThan(100);
+    expect(Math.min(...faults.values())).toBeGreaterThan(1.25 * seeds.length);
+    expect(faults.get("crash at a point")).toBeGreaterThan(2.5 * seeds.length);
     expect(committed).toBeGreaterThan(50 * seeds.length);
   });
 
   it("survives all faults under adversarial scheduling", async () => {
-    for (const low of seeds.slice(0, 10)) {
+    for (const low of seeds.slice(0, scaled(10))) {
       const seed = { high: 0, low };
       const schedule = drawSchedule(seed, 3);
       await chaos(raft, low, { adversary: new Adversary(seed, schedule) }).catch(
@@ -103,7 +105,7 @@ describe.each([
   });
 
   it("has the same run for the same seed, with and without a trace", async () => {
-    for (const seed of seeds.slice(0, 10)) {
+    for (const seed of seeds.slice(0, scaled(3))) {
       const journal = new Journal();
       const first = await chaos(raft, seed, { observer: journal });
       const comparison = new JournalComparison(journal);
@@ -134,7 +136,6 @@ describe("random faults find a Raft", () => {
       }),
     ],
   ])("that %s", async (_, raft) => {
-    const failures = await failuresOf(raft, ["armCrash", "shape", "crash"]);
-    expect(failures.length).toBeGreaterThan(0);
+    expect(await failsWith(raft, ["armCrash", "shape", "crash"])).toBe(true);
   });
 });

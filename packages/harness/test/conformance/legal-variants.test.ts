@@ -1,6 +1,6 @@
 import type { MakeRaft, Raft, RaftEnv, RaftView } from "@raft-stress/raft/api";
 import { describe, expect, it } from "vitest";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { sample } from "../../../../scripts/test-parameters.mjs";
 import { makeRaft } from "../../../raft/src/index.ts";
 import { run } from "../support/runs.ts";
 
@@ -357,20 +357,20 @@ function ownNames(make: MakeRaft): MakeRaft {
   };
 }
 
+/** The smallest sample has the broadest tests: the first, the fifth and the ninth. */
 const tests = [
   "TestBackup2B",
   "TestPersist22C",
   "TestFigure82C",
   "TestUnreliableChurn2C",
+  "TestSnapshotCrashes2X",
   "TestSnapshotInstallUnCrash2D",
   "TestSnapshotAllCrash2D",
   "TestCrashesAtSaves2X",
+  "TestRandomWeather2X",
   "TestClusterCrashes2X",
   "TestOldMessages2X",
-  "TestSnapshotCrashes2X",
-  "TestRandomWeather2X",
 ];
-const broadTests = ["TestBackup2B", "TestSnapshotCrashes2X", "TestRandomWeather2X"];
 
 describe("a Raft that resends the whole log after a conflict", () => {
   it("passes TestEconomy2X", async () => {
@@ -383,7 +383,7 @@ describe("a Raft that resends the whole log after a conflict", () => {
 });
 
 describe.each(Object.entries(styles))("a Raft %s", (_, raft) => {
-  it.each(repetition({ usual: broadTests, nightly: tests }))(
+  it.each(sample(tests, 3))(
     "violates no invariant in %s",
     async (test) => {
       const { outcome, failure } = await run(test, raft, {

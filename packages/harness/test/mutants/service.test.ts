@@ -5,6 +5,7 @@ import * as kv from "@raft-stress/kv";
 import type { KvModule } from "@raft-stress/kv/api";
 import { makeServiceRaft } from "@raft-stress/raft";
 import { afterAll, expect, it } from "vitest";
+import { sample } from "../../../../scripts/test-parameters.mjs";
 import {
   loadService,
   readPage,
@@ -22,7 +23,12 @@ const caught = readPage(readFileSync(page, "utf8"));
 const directory = mkdtempSync(join(tmpdir(), "service-mutants-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const titled = serviceMutants.map((mutant) => [mutant.name, mutant] as const);
+// Each cause of failure has a mutant. The further ones with the same cause are a sweep.
+const causes = serviceMutants.map(({ fault }) => caught.get(fault)!.cause);
+const firsts = serviceMutants.filter((_, i) => causes.indexOf(causes[i]!) === i);
+const further = serviceMutants.filter((mutant) => !firsts.includes(mutant));
+const mutants = [...firsts, ...sample(further, 2)];
+const titled = mutants.map((mutant) => [mutant.name, mutant] as const);
 
 const run = async (service: KvModule, test: string, seed: string) => {
   const job = { test, iteration: 0, seed };
@@ -36,7 +42,7 @@ it.each(titled)("the fault %s fails the run that caught it", async (name, mutant
 });
 
 it("the service without a fault passes all these runs", async () => {
-  const runs = serviceMutants.map(({ test, fault }) => `${test} ${caught.get(fault)!.seed}`);
+  const runs = mutants.map(({ test, fault }) => `${test} ${caught.get(fault)!.seed}`);
   for (const [test, seed] of [...new Set(runs)].map((text) => text.split(" ") as [string, string]))
     expect(`${test} ${(await run(kv, test, seed)).outcome}`).toBe(`${test} pass`);
 });

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../scripts/test-parameters.mjs";
 import { FileCalls } from "../support/file-calls.ts";
 import { withServers } from "../support/files.ts";
 
-const sequences = repetition({ usual: 30, nightly: 500 });
+const sequences = scaled(30);
 const calls = 80;
 
 // The simulated files are those of Linux. Other systems allow other calls, and have other errors.

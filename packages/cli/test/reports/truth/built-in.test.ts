@@ -16,7 +16,7 @@ import {
   writeRaft,
 } from "../../../../../mutants/index.mjs";
 import { withOneWayMessages } from "../../../../../mutants/one-way.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
+import { sample } from "../../../../../scripts/test-parameters.mjs";
 import { newDirectory } from "../../support/command.ts";
 import { fileOf } from "../../support/rafts.ts";
 import { untrueStatements } from "./check.ts";
@@ -69,20 +69,20 @@ function untrueIn({ failure, entries: trace = [] }: harness.IterationResult) {
   return untrueStatements(failure!, { entries, trace, waits: [], cwd: "." }, raftClaims);
 }
 
-const styles = repetition({ usual: [atOnce], nightly: [atOnce, batched] });
-const cases = styles.flatMap((style) =>
-  Object.keys(variants).map((name) => [style.name, name, style] as const),
-);
+const mutantsOf = (style: typeof atOnce, mutants = style.mutants) =>
+  mutants.map((mutant) => ({ style, mutant }));
 
-it.each(cases)("the reports of the %s mutants are true %s", async (_, variant, style) => {
-  const isPlain = style === atOnce && variant === "with inspect()";
-  const stride = repetition({ usual: isPlain ? 4 : 8, nightly: 1 });
-  const mutants = [...style.mutants, ...(isPlain ? memberMutants : [])].filter(
-    (_, i) => i % stride === 0,
-  );
+it.each(Object.keys(variants))("the reports of mutants are true %s", async (variant) => {
+  const isPlain = variant === "with inspect()";
+  const sweep = [
+    ...mutantsOf(atOnce),
+    ...mutantsOf(atOnce, isPlain ? memberMutants : []),
+    ...mutantsOf(batched),
+  ];
+  const mutants = sample(sweep, isPlain ? 15 : 7);
   const untrue: string[] = [];
   let explained = 0;
-  for (const mutant of mutants) {
+  for (const { style, mutant } of mutants) {
     const makeRaft = await importRaft(writeRaft(style, newDirectory(), mutant));
     const result = await firstFailure(jobsOf(style.name, mutant), variants[variant]!(makeRaft));
     if (!result || !findingOf(result.failure, "explanation")) continue;

@@ -2,7 +2,7 @@
 import { findingOf, type ShownEvent, withFindings } from "@raft-stress/results";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
@@ -41,7 +41,7 @@ describe.runIf(has("linux", "go"))("the check of a report", () => {
     expect([...unsaved.untrueWith({}), ...retries.untrueWith({})]).toEqual([]);
   });
 
-  it.each(enginesOfTier)(
+  it.each(engines)(
     "accepts only the first of several processes' panics on %s",
     async (engine) => {
       const { steps, untrueWith } = await reported(

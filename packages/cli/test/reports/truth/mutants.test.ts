@@ -4,12 +4,14 @@ import { describe, expect, it } from "vitest";
 import { subjects } from "../../../../../mutants/reports/mutants.mjs";
 import { reportOf } from "../../../../../mutants/reports/screens.mjs";
 import { has } from "../../../../../scripts/programs.mjs";
-import { includesTier } from "../../../../../scripts/tiers.mjs";
+import { sample } from "../../../../../scripts/test-parameters.mjs";
 import { newDirectory } from "../../support/command.ts";
 import { untrueIn } from "./reports.ts";
 
-/** CI checks one report from the command. go-explanations.test.ts checks those of a lab. */
-const usual = { subject: "lab-style", mutant: "votes-twice-in-a-term" };
+/** The smallest sample has only the first. go-explanations.test.ts checks the reports of a lab. */
+const first = subjects[0]!.mutants.find(({ name }) => name === "votes-twice-in-a-term")!;
+const others = subjects.flatMap(({ mutants }) => mutants).filter((mutant) => mutant !== first);
+const sampled = sample([first, ...others], 1);
 
 const results = readFileSync(
   new URL("../../../../../mutants/reports/results.md", import.meta.url),
@@ -17,12 +19,12 @@ const results = readFileSync(
 );
 
 for (const subject of subjects) {
-  const { name, mutants, options } = subject;
-  if (name !== usual.subject && !includesTier("nightly")) continue;
-  const few = [mutants.find((it) => it.name === usual.mutant)!];
+  const { name, options } = subject;
+  const mutants = subject.mutants.filter((mutant) => sampled.includes(mutant));
+  if (mutants.length === 0) continue;
 
   describe.runIf(!options.includes("--go") || has("linux", "go"))(`the reports of ${name}`, () => {
-    it.each(includesTier("nightly") ? [...mutants] : few)("are true for $name", async (mutant) => {
+    it.each(mutants)("are true for $name", async (mutant) => {
       const cwd = newDirectory();
       const report = await reportOf(subject, mutant, cwd);
       if (report === undefined)

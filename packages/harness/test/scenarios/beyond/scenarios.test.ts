@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { repetition } from "../../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { makeRaft } from "../../../../raft/src/index.ts";
 import {
   type CoverageCounter,
@@ -10,7 +10,7 @@ import { beyondTests } from "../../../src/scenarios/beyond/index.ts";
 import { identity, run } from "../../support/runs.ts";
 
 const mostSeeds = 20;
-const seeds = Array.from({ length: repetition({ usual: 5, nightly: mostSeeds }) }, (_, i) => i + 1);
+const seeds = Array.from({ length: scaled(5) }, (_, i) => i + 1);
 const names = beyondTests.map(({ name }) => name);
 const results = new Map<string, IterationResult[]>();
 

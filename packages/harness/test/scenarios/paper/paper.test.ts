@@ -10,7 +10,7 @@ import {
   memberMutants,
   writeRaft,
 } from "../../../../../mutants/index.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import * as harness from "../../../src/index.ts";
 import { expectShort } from "../../support/sentences.ts";
 
@@ -27,9 +27,7 @@ const settings = {
 /** Runs within which the test of each mutant must fail. */
 const runs = 40;
 
-it("each mutant is found, and the first sentence names the fault", {
-  tags: "nightly",
-}, async () => {
+it("each mutant is found, and the first sentence names the fault", async () => {
   const blocks: string[] = [];
   for (const { caughtBy, ...mutant } of memberMutants) {
     const makeRaft = await importRaft(writeRaft(atOnce, join(directory, mutant.name), mutant));
@@ -56,7 +54,7 @@ it("the built-in Raft passes all tests, also with adversarial scheduling", async
   const makeRaft = await importRaft(writeRaft(atOnce, join(directory, "unmutated")));
   for (const checks of ["on", "race"] as const)
     for (const { name } of harness.paperTests)
-      for (let run = 1; run <= repetition({ usual: 1, nightly: 5 }); run++) {
+      for (let run = 1; run <= scaled(1); run++) {
         const job = jobOf(harness, name, run);
         const { outcome, failure } = await harness.runIteration(job, makeRaft, {
           ...settings,

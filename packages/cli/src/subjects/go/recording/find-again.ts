@@ -30,7 +30,7 @@ interface OtherRun {
 }
 
 /** A search ends after either. The first seeds are tried however long they take. */
-const limits = { runs: 1000, ms: 30_000, certainRuns: 5 };
+export const searchLimits = { runs: 1000, ms: 30_000, certainRuns: 5 };
 
 const nameBeside = (log: string) => `${basename(log, ".log")}_recorded`;
 
@@ -66,9 +66,9 @@ export async function findAgain(
   const runs = goRuns.newRuns();
   const plan = runs.planOf(job);
   const variation = { ...(plan && { plan }), ...sought.variation, codeHooks: true };
-  const endMs = performance.now() + limits.ms;
-  for (let i = 0; i < limits.runs && !signal.aborted; i++) {
-    if (i >= limits.certainRuns && performance.now() > endMs) break;
+  const endMs = performance.now() + searchLimits.ms;
+  for (let i = 0; i < searchLimits.runs && !signal.aborted; i++) {
+    if (i >= searchLimits.certainRuns && performance.now() > endMs) break;
     const fresh = formatSeed(runSeed(parseSeed(job.seed)!, job.test, i));
     const seed = i === 0 ? job.seed : seedLike(fresh, job.seed);
     const judged = await runs.runOnce({ ...job, seed }, { variation, signal, isTraced: true });

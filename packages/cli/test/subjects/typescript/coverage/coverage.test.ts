@@ -1,6 +1,6 @@
 // --coverage lists exactly the code of the user that no run has executed.
 import { describe, expect, it } from "vitest";
-import { start } from "../../../support/command.ts";
+import { execute } from "../../../support/in-process.ts";
 import { project } from "../../../support/project.ts";
 
 const raft = `import { makeRaft as builtIn } from "@raft-stress/raft";
@@ -40,7 +40,7 @@ describe("--coverage", () => {
   it("lists the code that no run has executed, with a test that executes it", async () => {
     const cwd = project({ "raft.ts": raft });
     const args = ["TestInitialElection2A", "-n", "3", "-p", "2", "--raft", "raft.ts", "--coverage"];
-    const { stdout } = await start(args, { cwd });
+    const { stdout } = await execute(args, { cwd });
     const end = stdout.indexOf("\n\n3 runs in");
     const places = stdout.slice(stdout.indexOf("Code that no run"), end).split("\n").slice(1);
     expect(places[0]).toMatch(/^ {2}raft\.ts:8-10, in AppendEntries; Test\w+2X executes it$/);
@@ -60,7 +60,7 @@ describe("--coverage", () => {
   });
 
   it("is rejected for the built-in Raft", async () => {
-    const { stderr, exitCode } = await start(["2A", "--coverage"]);
+    const { stderr, exitCode } = await execute(["2A", "--coverage"]);
     expect(exitCode).toBe(2);
     expect(stderr).toBe(
       "raft-stress: --coverage needs --raft or --kv, and cannot be used with serve",

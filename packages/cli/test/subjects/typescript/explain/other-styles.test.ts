@@ -90,7 +90,7 @@ const faults = {
   ],
 } as const;
 
-it("the first sentences name faults in Rafts of other styles", { tags: "nightly" }, async () => {
+it("the first sentences name faults in Rafts of other styles", async () => {
   const blocks: string[] = [];
   for (const [name, [file, test, before, after]] of Object.entries(faults)) {
     const directory = newDirectory();

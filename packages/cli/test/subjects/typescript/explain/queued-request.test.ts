@@ -1,7 +1,8 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { logsIn, newDirectory, start } from "../../../support/command.ts";
+import { logsIn, newDirectory } from "../../../support/command.ts";
+import { execute } from "../../../support/in-process.ts";
 import { change } from "../../../support/plan-faults.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
@@ -12,7 +13,7 @@ it("does not blame a correct append that waited behind another", async () => {
   change(join(cwd, "node.ts"), 'isCurrent && this.role === "leader"', 'this.role === "leader"');
   const tests = fileOf("packages/cli/test/fixtures/user-tests/old-acknowledgement.ts");
   const args = "--raft raft.ts -n 10 --seed 99fb7c88475fa1be -o logs --no-report".split(" ");
-  const { stdout } = await start([...args, "--tests", tests], { cwd });
+  const { stdout } = await execute([...args, "--tests", tests], { cwd });
   expect(stdout).toContain("Durable Quorum is violated");
   const logs = logsIn(join(cwd, "logs")).map((log) => readFileSync(join(cwd, "logs", log), "utf8"));
   expect(stdout + logs.join()).not.toMatch(/accepted S.'s AppendEntries of term \d+ with/);

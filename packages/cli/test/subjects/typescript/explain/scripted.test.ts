@@ -2,7 +2,8 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { newDirectory, start } from "../../../support/command.ts";
+import { newDirectory } from "../../../support/command.ts";
+import { execute } from "../../../support/in-process.ts";
 import { change } from "../../../support/plan-faults.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
@@ -30,7 +31,7 @@ async function reportOf(
   writeFileSync(join(cwd, "script.ts"), test);
   writeFileSync(join(cwd, "adapter.ts"), adapter);
   const options = "--raft raft.ts --tests script.ts -n 2 -p 1 --seed 1 --explain-budget 0";
-  const { stdout } = await start([...options.split(" "), ...more, "-o", "logs", "--no-report"], {
+  const { stdout } = await execute([...options.split(" "), ...more, "-o", "logs", "--no-report"], {
     cwd,
   });
   const code = readFileSync(join(cwd, name), "utf8");

@@ -61,7 +61,6 @@ function linesOf(failure: Failure): readonly string[] {
 
 it.each(Object.entries({ misplaced, misblamed, earlier, clues }))(
   "explains the faults: %s",
-  { tags: "nightly" },
   async (group, faults) => {
     const blocks: string[] = [];
     for (const [name, fault] of Object.entries(faults)) {

@@ -140,9 +140,7 @@ describe("a CommonJS build whose source is newer", () => {
   });
 });
 
-it("believes the record of an incremental tsc, unless that has only checked", {
-  tags: "ci",
-}, async () => {
+it("believes the record of an incremental tsc, unless that has only checked", async () => {
   const compilerOptions = { module: "commonjs", rootDir: "src", outDir: "dist", incremental: true };
   const config = JSON.stringify({
     compilerOptions: { ...compilerOptions, noCheck: true, types: [] },

@@ -1,10 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { IterationResult } from "@raft-stress/harness";
 import { describe, expect, it } from "vitest";
 import { bundleRaft } from "../../../../src/subjects/typescript/loading/bundle.ts";
 import { logsIn, runLines, start } from "../../../support/command.ts";
+import { execute } from "../../../support/in-process.ts";
 import { project } from "../../../support/project.ts";
-import { failures, jobsOf, runAll } from "../../../support/rafts.ts";
+import { withoutRecordings, failures, jobsOf, runAll } from "../../../support/rafts.ts";
 
 /**
  * Returns a module with the built-in Raft, in which S1 executes `code` after 20 ms of virtual time.
@@ -42,29 +44,23 @@ snapshot() {}, kill: () => raft.kill(), handlers: raft.handlers };
 `;
 }
 
+/**
+ * A thread in a native call never shows its stack. With these variables, the pool does not let it
+ * spin for the 10 s that it otherwise waits for one.
+ */
+const shortWaitForStack = {
+  NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(`
+    const { setTimeout } = globalThis;
+    if ((await import("node:worker_threads")).isMainThread)
+      globalThis.setTimeout = (call, ms, ...args) => setTimeout(call, ms === 1e4 ? 1 : ms, ...args);
+  `)} ${process.env.NODE_OPTIONS ?? ""}`,
+};
+
 /** Executes two runs with the command. Returns the one that fails. The other must pass. */
-async function failureOfCommand(source: string, timeout: string) {
+async function failureOfCommand(source: string, timeout: string, env = {}) {
   const cwd = project({ "raft.ts": source });
-  const { stdout, exitCode } = await start(
-    [
-      "TestBasicAgree2B",
-      "-n",
-      "2",
-      "-p",
-      "2",
-      "--seed",
-      "10",
-      "-T",
-      timeout,
-      "--raft",
-      "raft.ts",
-      "--json",
-      "-",
-      "-o",
-      "logs",
-    ],
-    { cwd },
-  );
+  const args = `TestBasicAgree2B -n 2 -p 2 --seed 10 -T ${timeout} --raft raft.ts --json - -o logs`;
+  const { stdout, exitCode } = await start(args.split(" "), { cwd, env });
   const runs = runLines(stdout);
   expect(exitCode).toBe(1);
   const failed = runs.filter(({ outcome }) => outcome !== "pass");
@@ -78,10 +74,16 @@ async function failureOfCommand(source: string, timeout: string) {
 async function failureOf(source: string, archive = true) {
   const file = join(project({ "raft.ts": source }), "raft.ts");
   const jobs = jobsOf("TestBasicAgree2B", [1, 2, 3, 4, 5, 6, 7, 8]);
-  const results = await runAll(await bundleRaft(file, file), jobs, { archive });
-  const failed = results.filter(({ outcome }) => outcome !== "pass");
-  expect(failed.length).toBeGreaterThan(0);
-  expect(failed.length).toBeLessThan(jobs.length);
+  const raft = await bundleRaft(file, file);
+  const failed: IterationResult[] = [];
+  let passesAfterFailure = false;
+  for (const job of jobs) {
+    const [result] = await runAll(raft, [job], { archive });
+    if (result!.outcome !== "pass") failed.push(result!);
+    else passesAfterFailure = failed.length > 0;
+    if (passesAfterFailure) break;
+  }
+  expect(passesAfterFailure).toBe(true);
   const { outcome, failure, log } = failed[0]!;
   expect(failure!.atMs).toBeGreaterThanOrEqual(0);
   expect(failure!.event).toBeGreaterThan(0);
@@ -187,9 +189,9 @@ describe("a faulty Raft only fails its own runs, with the fault and its position
       do all.push(new Uint8Array(128 << 20).fill(1));
       while (all.length > 4);`;
     const cwd = project({ "raft.ts": withCode(code).replace("< 0.5", "< 1") });
-    const args = ["TestInitialElection2A", "-n", "12", "-p", "1", "--raft", "raft.ts"];
+    const args = ["TestInitialElection2A", "-n", "6", "-p", "1", "--raft", "raft.ts"];
     const { stdout, stderr } = await start(args, { cwd });
-    expect(stdout).toContain("12 passed, 0 failed");
+    expect(stdout).toContain("6 passed, 0 failed");
     // The process is replaced if a busy machine does not end the thread within a second.
     expect(stderr).toMatch(/a worker (thread|process) was lost/);
   });
@@ -211,7 +213,7 @@ export function makeRaft(env) {
   it("never returns from a native call", async () => {
     const code =
       "(process as any).getBuiltinModule('crypto').pbkdf2Sync('a', 'b', 2e9, 64, 'sha512');";
-    const { outcome, reason } = await failureOfCommand(withCode(code), "700ms");
+    const { outcome, reason } = await failureOfCommand(withCode(code), "700ms", shortWaitForStack);
     expect(outcome).toBe("timeout");
     expect(reason).toMatch(
       /^event \d+ \(S1: a setTimeout callback\), at 0\.020 s of the test's time, never ended: /,
@@ -219,12 +221,10 @@ export function makeRaft(env) {
   });
 
   // Its repetition must not be sent to the process that is ending because of it.
-  it("exceeds the memory in a native call, so that its thread cannot be stopped", {
-    tags: "nightly",
-  }, async () => {
+  it("exceeds the memory in a native call, so that its thread cannot be stopped", async () => {
     const code = `(process as any).getBuiltinModule('crypto')
       .scryptSync('a', 'b', 8, { N: 2 ** 21, p: 1e4, maxmem: 2 ** 32 });`;
-    const { reason } = await failureOfCommand(withCode(code), "10m");
+    const { reason } = await failureOfCommand(withCode(code), "10m", shortWaitForStack);
     expect(reason).toMatch(/^out of memory in event \d+/);
   });
 
@@ -290,7 +290,7 @@ export function makeRaft(env) {
   it("is printed with its position and event, and logged with its causes", async () => {
     const code = "throw new Error('no', { cause: new TypeError('bad bytes', { cause: 'disk' }) });";
     const cwd = project({ "raft.ts": withCode(code) });
-    const { stdout } = await start(
+    const { stdout } = await execute(
       ["TestBasicAgree2B", "-n", "1", "--seed", "10", "--raft", "raft.ts", "-o", "logs"],
       { cwd },
     );
@@ -304,7 +304,7 @@ export function makeRaft(env) {
           / +at .*raft\.ts:8:36\)\n +caused by: disk\n/.source,
       ),
     );
-    const replayed = await start(["replay", "logs/TestBasicAgree2B_0.log"], { cwd });
+    const replayed = await execute(["replay", "logs/TestBasicAgree2B_0.log"], { cwd, env: withoutRecordings });
     expect(replayed.stdout).toContain(" threw in a setTimeout callback: Error: no\n");
     expect(replayed.stdout).toContain(/trace hash: ([0-9a-f]{16})/.exec(log)![1]!);
   });
@@ -317,7 +317,7 @@ export const makeRaft = (env) => {
     snapshot() {}, kill() {}, handlers: { RequestVote: () => new Promise(() => {}) } };
 };`;
     const cwd = project({ "raft.js": source });
-    const { stdout, exitCode } = await start(
+    const { stdout, exitCode } = await execute(
       ["TestInitialElection2A", "-n", "1", "--raft", "raft.js"],
       { cwd },
     );

@@ -2,6 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { fixtures, newDirectory, runLines, start } from "../../../support/command.ts";
+import { withoutRecordings } from "../../../support/rafts.ts";
+import { execute } from "../../../support/in-process.ts";
 
 describe("an implementation", () => {
   it("with an endless loop loses only that run, whose log has the unfinished event", async () => {
@@ -48,7 +50,7 @@ describe("an implementation", () => {
       ),
     );
     expect(log).toContain("\ntrace hash: none\n");
-    const replayed = await start(["replay", spun[0]!.log!, "-T", "700ms"], { cwd });
+    const replayed = await execute(["replay", spun[0]!.log!, "-T", "700ms"], { cwd });
     expect(replayed.stdout).toContain("A new run with the same seed and the same failure");
   });
 
@@ -95,7 +97,8 @@ describe("an implementation", () => {
   });
 
   it("that throws fails its runs", async () => {
-    const { stdout } = await start(["TestBasicAgree2B", "-n", "2", "--raft", fixtures.throws]);
+    const args = ["TestBasicAgree2B", "-n", "2", "--raft", fixtures.throws];
+    const { stdout } = await execute(args, { env: withoutRecordings });
     expect(stdout).toMatch(/\nS0 threw in MakeRaft: Error: no such Raft \[2 runs\]\n/);
   });
 
@@ -109,38 +112,24 @@ describe("an implementation", () => {
       join(cwd, "my-raft.mjs"),
       `export const makeRaft = () => {\n\nthrow new Error("in line 3");\n};\n${comment}\n`,
     );
-    await start(["TestBasicAgree2B", "-n", "1", "--raft", "my-raft.mjs", "-o", "logs"], { cwd });
+    const args = ["TestBasicAgree2B", "-n", "1", "--raft", "my-raft.mjs", "-o", "logs"];
+    await execute(args, { cwd, env: withoutRecordings });
     expect(readFileSync(join(cwd, "logs", "TestBasicAgree2B_0.log"), "utf8")).toMatch(
       /my-raft\.ts:12:\d+/,
     );
   });
 
   it.each(["virtual", "real"])(
-    "that prints on the %s clock does not disturb the JSON lines",
+    "that prints on the %s clock has its output in the log, and not in the JSON lines",
     async (clock) => {
-      const { stdout } = await start([
-        "TestBasicAgree2B",
-        "-n",
-        "2",
-        "--raft",
-        fixtures.prints,
-        "--clock",
-        clock,
-        "--json",
-        "-",
-      ]);
+      const cwd = newDirectory();
+      const args = `TestBasicAgree2B -n 2 -a -o logs --clock ${clock} --json -`.split(" ");
+      const { stdout } = await start([...args, "--raft", fixtures.prints], { cwd });
       expect(runLines(stdout)).toHaveLength(2);
       expect(stdout).not.toContain("printed");
+      expect(readFileSync(join(cwd, "logs", "TestBasicAgree2B_0.log"), "utf8")).toMatch(
+        /^\d{6} INFO S2 #\d+ printed by a run$/m,
+      );
     },
   );
-
-  it("that prints has its output in the log", async () => {
-    const cwd = newDirectory();
-    await start(["TestBasicAgree2B", "-n", "1", "-a", "--raft", fixtures.prints, "-o", "logs"], {
-      cwd,
-    });
-    expect(readFileSync(join(cwd, "logs", "TestBasicAgree2B_0.log"), "utf8")).toMatch(
-      /^\d{6} INFO S2 #\d+ printed by a run$/m,
-    );
-  });
 });

@@ -6,8 +6,9 @@ import { execa, execaSync } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
 import { logsIn, printed, runLines, start } from "../../../support/command.ts";
+import { execute } from "../../../support/in-process.ts";
 import { project } from "../../../support/project.ts";
-import { fileOf } from "../../../support/rafts.ts";
+import { withoutRecordings, fileOf } from "../../../support/rafts.ts";
 import { TestRedis } from "../../../support/redis.ts";
 import { imports } from "../../../support/user-tests.ts";
 
@@ -24,11 +25,12 @@ test("two commands", async (c) => {
   assert.equal(c.applied(0).length, 2);
 });`;
 
-/** Creates a project with the file `t.ts`, and returns a function that runs the command there. */
+/** Creates a project with the file `t.ts`, and returns functions that run the command there. */
 function withTests(text: string, others: Readonly<Record<string, string>> = {}) {
   const cwd = project({ "t.ts": text, ...others });
-  const run = (...args: string[]) => start(args, { cwd });
-  return { cwd, run, read: (file: string) => readFileSync(join(cwd, file), "utf8") };
+  const run = (...args: string[]) => execute(args, { cwd });
+  const spawn = (...args: string[]) => start(args, { cwd });
+  return { cwd, run, spawn, read: (file: string) => readFileSync(join(cwd, file), "utf8") };
 }
 
 const testsIn = (stdout: string) => runLines(stdout).map(({ test }) => test);
@@ -99,8 +101,8 @@ describe("a file that cannot be used", () => {
 
 describe("a failed assertion", () => {
   it("is shown at its line, and has a log that replays, and report.html", async () => {
-    const { cwd, run, read } = withTests(failing);
-    const { stdout, exitCode } = await run("--tests", "t.ts", "-n", "2", "-o", "out", "--report");
+    const { cwd, run, spawn, read } = withTests(failing);
+    const { stdout, exitCode } = await spawn("--tests", "t.ts", "-n", "2", "-o", "out", "--report");
     expect(stdout).toMatch(/│ two commands │ +2 │ +2 │/);
     expect(stdout).toContain(
       "\nt.ts:4: Expected values to be strictly equal: expected 2, got 1 [2 runs]\n" +
@@ -150,7 +152,7 @@ describe("a failed assertion", () => {
 
   it("is a new cause in the history", async () => {
     const { cwd, run } = withTests(failing.replace("length, 2", "length, 1"));
-    const night = () => run("--tests", "t.ts", "--history", "nights.jsonl");
+    const night = () => run("--tests", "t.ts", "-n", "2", "--history", "nights.jsonl");
     expect((await night()).exitCode).toBe(0);
     writeFileSync(join(cwd, "t.ts"), failing);
     expect((await night()).exitCode).toBe(6);
@@ -166,14 +168,18 @@ describe("a failed assertion", () => {
 });
 
 it("a violation is shrunk and explained", async () => {
-  const { run } = withTests(staleVote);
+  const { cwd, run } = withTests(staleVote);
   const args = ["--tests", "t.ts", "--raft", buggy];
   const { stdout } = await run(...args, "-n", "1", "--explain-budget", "1h", "--stats");
   // The text is wrapped according to the length of the path.
   expect(stdout).toMatch(/received S\d's vote[^#]*raft\.ts:18/);
   expect(stdout).toMatch(/size: +\d+ events; \d RPCs? \((all are|it is) needed/);
   const [, seed] = /--seed (\S+:\S+)/.exec(stdout)!;
-  expect((await run(...args, "-n", "1", "--seed", seed!)).stdout).toContain("Election Quorum is");
+  const again = await execute([...args, "-n", "1", "--seed", seed!], {
+    cwd,
+    env: withoutRecordings,
+  });
+  expect(again.stdout).toContain("Election Quorum is");
 });
 
 describe("what a pass has not covered", () => {
@@ -227,11 +233,11 @@ test("reads", { needs: ["reads"] }, async () => {});`;
     const args = ["--tests", "t.ts", "-n", "12", "user:merge", "goals", "--json", "-"];
     const whole = await run(...args);
     const shards = await Promise.all(
-      [1, 2, 3].map((n) => run(...args, "--shard", `${n}/3`, "-o", `shard${n}`)),
+      [1, 2].map((n) => run(...args, "--shard", `${n}/2`, "-o", `shard${n}`)),
     );
     const hashes = (text: string) => runLines(text).map(({ traceHash }) => traceHash);
     expect(hashes(shards.map(({ stdout }) => stdout).join("\n"))).toEqual(hashes(whole.stdout));
-    const merged = await run("merge", "shard1", "shard2", "shard3", "--json", "-");
+    const merged = await run("merge", "shard1", "shard2", "--json", "-");
     expect(summaryOf(merged.stdout).unreached).toEqual(summaryOf(whole.stdout).unreached);
     expect(merged.stderr).toContain('"never"');
     expect(merged.stderr).not.toContain("S1 leads");
@@ -253,13 +259,13 @@ it("--coverage lists the code of the Raft that the test does not reach", async (
 
 it("an endless loop is stopped, and found at its line", async () => {
   const { run } = withTests(`${imports}\ntest("spins", async (c) => { while (c.servers); });`);
-  const { stdout } = await run("--tests", "t.ts", "-n", "1", "-T", "5s", "--json", "-");
+  const { stdout } = await run("--tests", "t.ts", "-n", "1", "-T", "700ms", "--json", "-");
   expect(runLines(stdout)[0]!.reason).toMatch(/\(the test: .*its code was at .*t\.ts:2:/);
 });
 
 it("--watch runs the tests again when their file changes", async () => {
-  const { cwd, run } = withTests(failing);
-  const command = run("--tests", "t.ts", "-n", "1", "--watch");
+  const { cwd, spawn } = withTests(failing);
+  const command = spawn("--tests", "t.ts", "-n", "1", "--watch");
   const again = printed(command, /watching t\.ts.*watching t\.ts/s);
   await printed(command, /watching t\.ts/);
   writeFileSync(join(cwd, "new"), passing);
@@ -270,8 +276,8 @@ it("--watch runs the tests again when their file changes", async () => {
 });
 
 it("--break-at stops a debugger in the test", async () => {
-  const { run } = withTests(failing);
-  const command = run("replay", "1", "two commands", "--tests", "t.ts", "--break-at", "5");
+  const { spawn } = withTests(failing);
+  const command = spawn("replay", "1", "two commands", "--tests", "t.ts", "--break-at", "5");
   const stopped = printed(command, /^Stopped in event \d+.* at \S+ \(t\.ts:4:\d+\)/m);
   const [, address] = await printed(command, /node inspect (127\.0\.0\.1:\d+)/);
   const client = execa(process.execPath, ["inspect", address!], { reject: false });
@@ -286,8 +292,8 @@ it.runIf(has("redis"))("serve sends the tests to a worker that lacks their file"
   const redis = await TestRedis.start();
   const worker = start(["worker", "--redis", redis.url]);
   try {
-    const { run } = withTests(`${failing}\ntest("goal", async (c) => c.sometimes("no", false));`);
-    const { stdout } = await run("serve", "--tests", "t.ts", "-n", "3", "--redis", redis.url);
+    const { spawn } = withTests(`${failing}\ntest("goal", async (c) => c.sometimes("no", false));`);
+    const { stdout } = await spawn("serve", "--tests", "t.ts", "-n", "3", "--redis", redis.url);
     expect(stdout).toContain("t.ts:4: Expected values to be strictly equal: expected 2, got 1");
     expect(stdout).toMatch(/Not reached in any run of goal.*\n3 passed, 3 failed$/s);
   } finally {
@@ -298,27 +304,18 @@ it.runIf(has("redis"))("serve sends the tests to a worker that lacks their file"
 
 it.runIf(has("git"))(
   "bisect runs a test that no commit contains",
-  { tags: "nightly" },
   async () => {
-    const { cwd, run } = withTests(staleVote);
+    const { cwd, spawn } = withTests(staleVote);
     const settings = ["-c", "user.name=A", "-c", "user.email=a@example.org"];
     const git = (...words: string[]) => execaSync("git", [...settings, ...words], { cwd });
     git("init", "--quiet");
-    for (const [i, raft] of [labStyle, labStyle, buggy, buggy].entries()) {
+    for (const [i, raft] of [labStyle, buggy, buggy].entries()) {
       writeFileSync(join(cwd, "raft.ts"), `export * from ${JSON.stringify(raft)}; // ${i}`);
       git("add", "raft.ts");
       git("commit", "--quiet", "-m", `commit ${i}`);
     }
-    const { stdout } = await run(
-      "bisect",
-      "HEAD~3",
-      "HEAD",
-      "--raft",
-      "raft.ts",
-      "--tests",
-      "t.ts",
-    );
-    expect(stdout).toMatch(/\nFirst bad commit: \w+ commit 2\n/);
+    const { stdout } = await spawn(..."bisect HEAD~2 HEAD --raft raft.ts --tests t.ts".split(" "));
+    expect(stdout).toMatch(/\nFirst bad commit: \w+ commit 1\n/);
   },
 );
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { IterationResult } from "@raft-stress/harness";
 import { describe, expect, it } from "vitest";
 import { builtIn, memberMutants, writeRaft } from "../../../../../../mutants/index.mjs";
-import { repetition } from "../../../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../../../scripts/test-parameters.mjs";
 import { newDirectory } from "../../../support/command.ts";
 import { failures, fileOf } from "../../../support/rafts.ts";
 import { runFile } from "../../../support/user-tests.ts";
@@ -21,7 +21,7 @@ function problems(results: readonly IterationResult[]): string[] {
 }
 
 describe("the scenarios of the API", () => {
-  const seeds = seedsUpTo(repetition({ usual: 1, nightly: 30 }));
+  const seeds = seedsUpTo(scaled(1));
 
   it("pass on the built-in Raft, and repeat exactly", async () => {
     const settings = { checkDeterminism: true };
@@ -54,16 +54,16 @@ describe("random valid calls pass, and repeat exactly,", () => {
     expect(results).toHaveLength(raft ? count : 2 * count);
   };
 
-  it("on the built-in Raft", () => check(undefined, repetition({ usual: 5, nightly: 1000 })));
+  it("on the built-in Raft", () => check(undefined, scaled(5)));
 
   it.for(["existing", "lab-style"])("on examples/%s", (name) =>
-    check(fileOf(`examples/${name}/raft.ts`), repetition({ usual: 10, nightly: 300 })),
+    check(fileOf(`examples/${name}/raft.ts`), scaled(10)),
   );
 });
 
 describe("the examples", () => {
   const figure8 = fileOf("examples/tests/figure8.ts");
-  const seeds = seedsUpTo(repetition({ usual: 3, nightly: 200 }));
+  const seeds = seedsUpTo(scaled(3));
 
   it.for([
     "built-in",
