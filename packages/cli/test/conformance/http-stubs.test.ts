@@ -109,7 +109,7 @@ describe("the copied stubs for HTTP", () => {
   });
 
   it("run a Raft repeatably, with all checks on", async () => {
-    const args = "--raft adapter.js TestPersist12C -n 1 --check-determinism --strict --json -";
+    const args = "--raft adapter.js TestPersist32C -n 1 --check-determinism --strict --json -";
     const { stdout, stderr, exitCode } = await execute(args.split(" "), { cwd });
     expect([exitCode, runLines(stdout).length], stderr).toEqual([0, 1]);
   });

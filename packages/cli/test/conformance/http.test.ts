@@ -2,17 +2,18 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { bundle, RaftThread } from "../../testing/raft-thread.mjs";
 import { newDirectory, runLines, start } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { withoutRecordings, fileOf } from "../support/rafts.ts";
+import { fileOf, jobsOf } from "../support/rafts.ts";
 import { runBodies } from "../support/user-tests.ts";
 
 const fixture = (name: string) => fileOf(`packages/cli/test/fixtures/http/${name}`);
 const example = fileOf("examples/http/raft.ts");
 
 function run(raft: string, args: string, FAULT = "") {
-  const options = { cwd: newDirectory(), env: { FAULT, ...withoutRecordings } };
+  const options = { cwd: newDirectory(), env: { FAULT } };
   return execute(["--raft", raft, "--seed", "1", ...args.split(" ")], options);
 }
 
@@ -22,7 +23,7 @@ describe("a Raft that uses HTTP", () => {
     ["Express and axios", fixture("express.js")],
     ["Fastify", fixture("fastify.js")],
   ])("runs repeatably with %s, and all its messages are read", async (_, raft) => {
-    const args = "TestPersist12C -n 1 --check-determinism --strict --json -";
+    const args = "TestPersist32C -n 1 --check-determinism --strict --json -";
     const { stdout, stderr, exitCode } = await run(raft, args);
     expect([exitCode, runLines(stdout).length], stderr).toEqual([0, 1]);
   });
@@ -37,10 +38,15 @@ describe("a Raft that uses HTTP", () => {
   });
 
   it("fails for a vote that only its response shows", async () => {
-    const args = "TestManyElections2A -n 3 -p 1 --bail --explain-budget 0";
-    const { stdout, exitCode } = await run(fixture("express.js"), args, "vote");
-    expect(stdout).toContain("Stale Requests Refused is violated: a vote is granted");
-    expect(exitCode).toBe(1);
+    vi.stubEnv("FAULT", "vote");
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const raft = await bundle(fixture("express.js"));
+    const thread = new RaftThread({ raft, settings: { confirmFailures: false } });
+    onTestFinished(() => thread.close());
+    let cause: string | undefined;
+    for (const job of jobsOf("TestManyElections2A", [1, 2, 3]))
+      cause ??= (await thread.run([job]))[0]!.failure?.cause;
+    expect(cause).toContain("Stale Requests Refused is violated: a vote is granted");
   });
 
   it("is told which addresses belong to no server", async () => {

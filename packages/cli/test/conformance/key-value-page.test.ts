@@ -4,7 +4,7 @@ import { execa } from "execa";
 import { expect, it } from "vitest";
 import { execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
-import { withoutRecordings, fileOf } from "../support/rafts.ts";
+import { fileOf } from "../support/rafts.ts";
 
 // Builds my-kv.ts from the code in examples/tutorials/key-value.md, and runs its commands.
 
@@ -52,7 +52,7 @@ async function run(command: string, file: string) {
   // One run of each test is enough to check the code.
   const words = command.replace(/ -n \d+| -p \d+/g, "").split(" ");
   const more = ["-n", "1", "-p", "1", "--seed", "1", "--progress", "none"];
-  const options = { cwd: project({ "my-kv.ts": file }), env: withoutRecordings };
+  const options = { cwd: project({ "my-kv.ts": file }) };
   const { stdout, stderr, exitCode } = await execute([...words, ...more], options);
   expect(stderr).toBe("");
   return { stdout, exitCode };

@@ -66,13 +66,11 @@ describe.each(rafts)("%s", (path) => {
     const jobs = short.flatMap((test) => jobsOf(test, [1]));
     const sampled = sample(rotated, Math.ceil(others.length / 3));
     const checked = await runAll(raft, [...sampled, ...jobs], { checks: "race" });
-    const repeated = await runAll(
-      raft,
-      jobs,
-      { checks: "race", checkDeterminism: true },
-    );
+    const repeated = await runAll(raft, jobs, { checks: "race", checkDeterminism: true });
     expect(failures(checked)).toEqual([]);
-    expect(new Set(checked.map(({ schedule }) => schedule)).size).toBeGreaterThan(checked.length / 2);
+    expect(new Set(checked.map(({ schedule }) => schedule)).size).toBeGreaterThan(
+      checked.length / 2,
+    );
     for (const run of repeated.map(identity)) expect(checked.map(identity)).toContainEqual(run);
   });
 });

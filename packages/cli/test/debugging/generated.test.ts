@@ -110,26 +110,21 @@ describe.each(batches)("generated programs, batch %i", (batch) => {
     );
   });
 
-  it.each(sample([0.9, 0.3], 1))(
-    "have the printed state after %f of the writes",
-    async (share) => {
-      const { event } = printed[Math.floor(share * printed.length)]!;
-      const expected: Record<string, unknown> = {};
-      for (const write of printed)
-        if (write.event <= event) expected[`${write.server} ${write.field}`] = write.value;
-      const found: Record<string, unknown> = {};
-      const collect = (server: string, parts: unknown) => {
-        for (const [path, value] of Object.entries(parts ?? {})) {
-          const [field] = fieldPattern.exec(path) ?? [];
-          if (field !== undefined) found[`${server} ${field}`] = value;
-          else if (typeof value === "object") collect(server, value);
-        }
-      };
-      for (const { server, fields } of await asked.json("--state", `${event}`))
-        collect(server, fields);
-      expect(Object.keys(expected).map((key) => [key, found[key]])).toEqual(
-        Object.entries(expected),
-      );
-    },
-  );
+  it.each(sample([0.9, 0.3], 1))("have the printed state after %f of the writes", async (share) => {
+    const { event } = printed[Math.floor(share * printed.length)]!;
+    const expected: Record<string, unknown> = {};
+    for (const write of printed)
+      if (write.event <= event) expected[`${write.server} ${write.field}`] = write.value;
+    const found: Record<string, unknown> = {};
+    const collect = (server: string, parts: unknown) => {
+      for (const [path, value] of Object.entries(parts ?? {})) {
+        const [field] = fieldPattern.exec(path) ?? [];
+        if (field !== undefined) found[`${server} ${field}`] = value;
+        else if (typeof value === "object") collect(server, value);
+      }
+    };
+    for (const { server, fields } of await asked.json("--state", `${event}`))
+      collect(server, fields);
+    expect(Object.keys(expected).map((key) => [key, found[key]])).toEqual(Object.entries(expected));
+  });
 });

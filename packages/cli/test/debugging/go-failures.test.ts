@@ -25,45 +25,48 @@ async function fail(BUG: string, command: string) {
 }
 
 const failures = [
-    ["blocked-voter", "raft TestReElection2A -T 15s"],
-    ["blocked-ticker", "raft TestInitialElection2A"],
-    ["blocked-applier", "kv TestLateApply -T 15s"],
-    ["locked-apply", "raft TestSnapshotBasic2D -T 30s"],
-    ["heartbeat-waits", "raft TestLeaderFailure2B"],
-    ["no-back-up", "raft TestFailAgree2B"],
-    ["two-votes", "raft TestManyElections2A"],
-    ["two-votes", "raft TestEqualHalves2X"],
-    ["unsaved-term", "raft TestCandidateRestarts2C"],
-    ["repeats", "raft TestSnapshotBasic2D"],
-    ["log-panic", "raft TestSnapshotInstall2D"],
-    ["append-lost", "kv TestLostAppend"],
+  ["blocked-voter", "raft TestReElection2A -T 15s"],
+  ["blocked-ticker", "raft TestInitialElection2A"],
+  ["blocked-applier", "kv TestLateApply -T 15s"],
+  ["locked-apply", "raft TestSnapshotBasic2D -T 30s"],
+  ["heartbeat-waits", "raft TestLeaderFailure2B"],
+  ["no-back-up", "raft TestFailAgree2B"],
+  ["two-votes", "raft TestManyElections2A"],
+  ["two-votes", "raft TestEqualHalves2X"],
+  ["unsaved-term", "raft TestCandidateRestarts2C"],
+  ["repeats", "raft TestSnapshotBasic2D"],
+  ["log-panic", "raft TestSnapshotInstall2D"],
+  ["append-lost", "kv TestLostAppend"],
 ] as const;
 
 describe.runIf(has("linux", "go"))("a failed Go lab", () => {
   describe.each(engines)("on the engine %s", (engine) => {
-    it.each(sample(failures, 1))("has one time for each event of %s in %s", async (fault, command) => {
-      const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);
-      const steps = withStorySteps(
-        failure.explanation?.steps ?? failure.evidence ?? [],
-        failure.story,
-      );
-      expect(steps).not.toEqual([]);
-      const all = await ask();
-      for (const { event, atMs, text, place } of steps) {
-        const entries = all.filter((entry) => entry.event === event);
-        expect(entries, text).not.toEqual([]);
-        // A goroutine's work takes a little virtual time.
-        for (const entry of entries)
-          expect(Math.abs(entry.atMs - atMs), `${text}, ${entry.text}`).toBeLessThan(1);
-        if (text.includes("began to wait")) expect(entries.at(-1).stack[0]).toBe(place);
-      }
-      const end = all.at(-1);
-      for (const entry of all.filter(({ event }) => event === end.event))
-        expect(end.atMs - entry.atMs, entry.text).toBeLessThan(1);
-      const { event, atMs } = steps.at(-1)!;
-      const [state] = await ask("--state", `${event}`);
-      expect(Math.abs(state.atMs - atMs)).toBeLessThan(1);
-    });
+    it.each(sample(failures, 1))(
+      "has one time for each event of %s in %s",
+      async (fault, command) => {
+        const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);
+        const steps = withStorySteps(
+          failure.explanation?.steps ?? failure.evidence ?? [],
+          failure.story,
+        );
+        expect(steps).not.toEqual([]);
+        const all = await ask();
+        for (const { event, atMs, text, place } of steps) {
+          const entries = all.filter((entry) => entry.event === event);
+          expect(entries, text).not.toEqual([]);
+          // A goroutine's work takes a little virtual time.
+          for (const entry of entries)
+            expect(Math.abs(entry.atMs - atMs), `${text}, ${entry.text}`).toBeLessThan(1);
+          if (text.includes("began to wait")) expect(entries.at(-1).stack[0]).toBe(place);
+        }
+        const end = all.at(-1);
+        for (const entry of all.filter(({ event }) => event === end.event))
+          expect(end.atMs - entry.atMs, entry.text).toBeLessThan(1);
+        const { event, atMs } = steps.at(-1)!;
+        const [state] = await ask("--state", `${event}`);
+        expect(Math.abs(state.atMs - atMs)).toBeLessThan(1);
+      },
+    );
 
     it("says where the goroutines wait at the end", async () => {
       const command = `raft TestReElection2A -T 15s --engine ${engine}`;

@@ -22,7 +22,7 @@ import { readCached, writeCached } from "../../src/debugging/cache.ts";
 import { logsIn, newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
-import { withoutRecordings, fileOf } from "../support/rafts.ts";
+import { fileOf } from "../support/rafts.ts";
 
 /** Runs a test, and returns functions that ask its log. */
 async function run(command: string, cwd = newDirectory(), env = {}) {
@@ -151,7 +151,7 @@ describe("a TypeScript run", () => {
 it("answers from another run with the same failure, if only raft-stress has changed", async () => {
   const cwd = copyToEdit(fileOf("examples/lab-style"));
   change(join(cwd, "raft.ts"), "Index >= lastIndex", "Index > lastIndex");
-  const { ask, log } = await run("--raft raft.ts TestInitialElection2A", cwd, withoutRecordings);
+  const { ask, log } = await run("--raft raft.ts TestInitialElection2A", cwd);
   const edit = (field: string, value: string) =>
     writeFileSync(
       log,

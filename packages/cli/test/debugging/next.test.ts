@@ -5,7 +5,12 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { engines } from "../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
-import { copyToEdit, goSourcesIn, replaceIn, sharedFixture } from "../../../go/test/support/go-directories.ts";
+import {
+  copyToEdit,
+  goSourcesIn,
+  replaceIn,
+  sharedFixture,
+} from "../../../go/test/support/go-directories.ts";
 import { logsIn, newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
@@ -220,7 +225,9 @@ describe.runIf(has("linux", "go"))("the next command for Go", () => {
   });
 
   it("shows what led to a panic, and the rest on request", async () => {
-    const { answer } = await next("--go raft TestUnreliableAgree2C -n 1", labWithBugs(), { BUG: "panics" });
+    const { answer } = await next("--go raft TestUnreliableAgree2C -n 1", labWithBugs(), {
+      BUG: "panics",
+    });
     expect(answer).toMatch(/if index == 30 .* yes: 30 == 30$/m);
     expect(answer).toMatch(/ add --topics all$/m);
   });

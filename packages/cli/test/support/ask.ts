@@ -18,8 +18,8 @@ export interface Line {
 }
 
 /**
- * Runs a test of the Raft in a directory, and returns functions that ask its log. `lines` and `json`
- * replay the run for each question, and `record` once for many.
+ * Runs a test of the Raft in a directory, and returns functions that ask its log. `lines` and
+ * `json` replay the run for each question, and `record` once for many.
  */
 export async function runToAsk(cwd: string, test = "TestInitialElection2A") {
   const out = newDirectory();

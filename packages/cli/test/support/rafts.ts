@@ -13,12 +13,6 @@ export function fileOf(path: string): string {
   return fileURLToPath(new URL(path, root));
 }
 
-/**
- * With these variables, a command has no time to record its failures, which takes longer than most
- * runs. Its reports may then lack source lines and `next:`.
- */
-export const withoutRecordings = { RAFT_STRESS_OVERTIME_MS: "1" };
-
 /** Returns the jobs of one test, one for each seed. */
 export function jobsOf(test: string, seeds: readonly number[]): Job[] {
   return seeds.map((seed, iteration) => ({

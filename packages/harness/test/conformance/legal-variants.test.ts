@@ -383,18 +383,15 @@ describe("a Raft that resends the whole log after a conflict", () => {
 });
 
 describe.each(Object.entries(styles))("a Raft %s", (_, raft) => {
-  it.each(sample(tests, 3))(
-    "violates no invariant in %s",
-    async (test) => {
-      const { outcome, failure } = await run(test, raft, {
-        seed: 5,
-        checks: "race",
-        traceLevel: "none",
-      });
-      expect(failure?.property === undefined ? "no invariant is violated" : failure.reason).toBe(
-        "no invariant is violated",
-      );
-      expect(`${outcome}: ${failure?.reason ?? ""}`).toBe("pass: ");
-    },
-  );
+  it.each(sample(tests, 3))("violates no invariant in %s", async (test) => {
+    const { outcome, failure } = await run(test, raft, {
+      seed: 5,
+      checks: "race",
+      traceLevel: "none",
+    });
+    expect(failure?.property === undefined ? "no invariant is violated" : failure.reason).toBe(
+      "no invariant is violated",
+    );
+    expect(`${outcome}: ${failure?.reason ?? ""}`).toBe("pass: ");
+  });
 });

@@ -5,13 +5,13 @@ import * as kv from "@raft-stress/kv";
 import type { KvModule } from "@raft-stress/kv/api";
 import { makeServiceRaft } from "@raft-stress/raft";
 import { afterAll, expect, it } from "vitest";
-import { sample } from "../../../../scripts/test-parameters.mjs";
 import {
   loadService,
   readPage,
   runServiceJob,
   serviceMutants,
 } from "../../../../mutants/service/index.mjs";
+import { sample } from "../../../../scripts/test-parameters.mjs";
 import * as harness from "../../src/index.ts";
 
 /**

@@ -41,19 +41,16 @@ describe.runIf(has("linux", "go"))("the check of a report", () => {
     expect([...unsaved.untrueWith({}), ...retries.untrueWith({})]).toEqual([]);
   });
 
-  it.each(engines)(
-    "accepts only the first of several processes' panics on %s",
-    async (engine) => {
-      const { steps, untrueWith } = await reported(
-        "candidates-panic",
-        `processes 3A --seed 1 --engine ${engine}`,
-      );
-      const panic = steps.at(-1)!;
-      expect(panic.text).toMatch(/^S\d failed$/);
-      expect(untrueWith({})).toEqual([]);
-      expect(untrueWith({ steps: [{ ...panic, event: panic.event - 1 }] })).not.toEqual([]);
-    },
-  );
+  it.each(engines)("accepts only the first of several processes' panics on %s", async (engine) => {
+    const { steps, untrueWith } = await reported(
+      "candidates-panic",
+      `processes 3A --seed 1 --engine ${engine}`,
+    );
+    const panic = steps.at(-1)!;
+    expect(panic.text).toMatch(/^S\d failed$/);
+    expect(untrueWith({})).toEqual([]);
+    expect(untrueWith({ steps: [{ ...panic, event: panic.event - 1 }] })).not.toEqual([]);
+  });
 
   it("rejects a guess, wherever it stands", () => {
     const text = `S${append.server} acknowledged entry 1, but did not add it to its log.`;

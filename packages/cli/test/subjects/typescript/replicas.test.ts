@@ -2,13 +2,13 @@
 import { describe, expect, it } from "vitest";
 import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { withoutRecordings, fileOf } from "../../support/rafts.ts";
+import { fileOf } from "../../support/rafts.ts";
 
 const service = fileOf("packages/cli/test/fixtures/diverging-kv.mjs");
 const test = ["--kv", service, "TestSnapshotRPC3B", "-n", "1", "--seed", "1"];
 
-async function run(BUG: string, args: readonly string[], cwd = newDirectory(), env = {}) {
-  const { stdout, exitCode } = await execute(args, { cwd, env: { BUG, ...env } });
+async function run(BUG: string, args: readonly string[], cwd = newDirectory()) {
+  const { stdout, exitCode } = await execute(args, { cwd, env: { BUG } });
   return { text: stdout.replaceAll(/\s+/g, " "), exitCode };
 }
 
@@ -34,10 +34,10 @@ describe("the replicas of a TypeScript service", () => {
     const [, log, code] = /next: \S+ logs (\S+) --code "?([^ "]+)/.exec(text)!;
     const answer = await run("omits-field", ["logs", log!, "--code", code!], cwd);
     expect(answer.text).toContain("table.load(pairs)");
-    const replayed = await run("omits-field", ["replay", log!], cwd, withoutRecordings);
+    const replayed = await run("omits-field", ["replay", log!], cwd);
     expect(replayed.text).toContain("stats.writes differs between replicas after a restore");
     await run("", ["accept", "out", "--accepted", "known.json"], cwd);
-    const known = await run("omits-field", [...args, "-n", "2", "--accepted", "known.json"], cwd, withoutRecordings);
+    const known = await run("omits-field", [...args, "-n", "2", "--accepted", "known.json"], cwd);
     expect(known.exitCode).toBe(0);
   });
 

@@ -101,8 +101,12 @@ it("the first sentences name faults in Rafts of other styles", async () => {
     writeFileSync(path, code.replace(before, after));
     const raft = await bundle(path);
     let failure: Failure | undefined;
-    for (const job of jobsOf(test, [1, 2, 7, 3, 4, 5, 6]))
-      failure ??= (await runAll(raft, [job], { record: true }))[0]!.failure;
+    for (const job of jobsOf(test, [1, 2, 7, 3, 4, 5, 6])) {
+      const [quick] = await runAll(raft, [job], { confirmFailures: false, traceLevel: "none" });
+      if (quick!.failure === undefined) continue;
+      ({ failure } = (await runAll(raft, [job], { record: true }))[0]!);
+      break;
+    }
     expect(failure, name).toBeDefined();
     const { sentence, facts = [] } = findingOf(failure, "explanation") ?? {
       sentence: "not explained",

@@ -6,7 +6,7 @@ import { bundleRaft } from "../../../../src/subjects/typescript/loading/bundle.t
 import { logsIn, runLines, start } from "../../../support/command.ts";
 import { execute } from "../../../support/in-process.ts";
 import { project } from "../../../support/project.ts";
-import { withoutRecordings, failures, jobsOf, runAll } from "../../../support/rafts.ts";
+import { failures, jobsOf, runAll } from "../../../support/rafts.ts";
 
 /**
  * Returns a module with the built-in Raft, in which S1 executes `code` after 20 ms of virtual time.
@@ -304,7 +304,7 @@ export function makeRaft(env) {
           / +at .*raft\.ts:8:36\)\n +caused by: disk\n/.source,
       ),
     );
-    const replayed = await execute(["replay", "logs/TestBasicAgree2B_0.log"], { cwd, env: withoutRecordings });
+    const replayed = await execute(["replay", "logs/TestBasicAgree2B_0.log"], { cwd });
     expect(replayed.stdout).toContain(" threw in a setTimeout callback: Error: no\n");
     expect(replayed.stdout).toContain(/trace hash: ([0-9a-f]{16})/.exec(log)![1]!);
   });

@@ -2,7 +2,6 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { fixtures, newDirectory, runLines, start } from "../../../support/command.ts";
-import { withoutRecordings } from "../../../support/rafts.ts";
 import { execute } from "../../../support/in-process.ts";
 
 describe("an implementation", () => {
@@ -98,7 +97,7 @@ describe("an implementation", () => {
 
   it("that throws fails its runs", async () => {
     const args = ["TestBasicAgree2B", "-n", "2", "--raft", fixtures.throws];
-    const { stdout } = await execute(args, { env: withoutRecordings });
+    const { stdout } = await execute(args);
     expect(stdout).toMatch(/\nS0 threw in MakeRaft: Error: no such Raft \[2 runs\]\n/);
   });
 
@@ -113,7 +112,7 @@ describe("an implementation", () => {
       `export const makeRaft = () => {\n\nthrow new Error("in line 3");\n};\n${comment}\n`,
     );
     const args = ["TestBasicAgree2B", "-n", "1", "--raft", "my-raft.mjs", "-o", "logs"];
-    await execute(args, { cwd, env: withoutRecordings });
+    await execute(args, { cwd });
     expect(readFileSync(join(cwd, "logs", "TestBasicAgree2B_0.log"), "utf8")).toMatch(
       /my-raft\.ts:12:\d+/,
     );

@@ -8,7 +8,7 @@ import { has } from "../../../../../../scripts/programs.mjs";
 import { logsIn, printed, runLines, start } from "../../../support/command.ts";
 import { execute } from "../../../support/in-process.ts";
 import { project } from "../../../support/project.ts";
-import { withoutRecordings, fileOf } from "../../../support/rafts.ts";
+import { fileOf } from "../../../support/rafts.ts";
 import { TestRedis } from "../../../support/redis.ts";
 import { imports } from "../../../support/user-tests.ts";
 
@@ -167,19 +167,24 @@ describe("a failed assertion", () => {
   });
 });
 
-it("a violation is shrunk and explained", async () => {
-  const { cwd, run } = withTests(staleVote);
+it("a violation is explained, and shrunk to the steps that it needs", async () => {
+  const { run } = withTests(staleVote);
   const args = ["--tests", "t.ts", "--raft", buggy];
   const { stdout } = await run(...args, "-n", "1", "--explain-budget", "1h", "--stats");
   // The text is wrapped according to the length of the path.
   expect(stdout).toMatch(/received S\d's vote[^#]*raft\.ts:18/);
   expect(stdout).toMatch(/size: +\d+ events; \d RPCs? \((all are|it is) needed/);
-  const [, seed] = /--seed (\S+:\S+)/.exec(stdout)!;
-  const again = await execute([...args, "-n", "1", "--seed", seed!], {
-    cwd,
-    env: withoutRecordings,
-  });
-  expect(again.stdout).toContain("Election Quorum is");
+  const [, seed, steps] = /--seed ([^ :]+):(\S+)/.exec(stdout)!;
+  const violatesWith = async (kept: readonly string[]) => {
+    const { stdout } = await run(...args, "-n", "1", "--seed", `${seed}:${kept.join(",")}`);
+    return stdout.includes("Election Quorum is");
+  };
+  const ranges = steps!.split(",");
+  expect([await violatesWith(ranges), await violatesWith(ranges.slice(1))]).toEqual([true, false]);
+
+  const [, log] = / {2}log: +(\S+)/.exec(stdout)!;
+  const fixed = await run("replay", log!, "--raft", labStyle);
+  expect([fixed.exitCode, fixed.stdout]).toEqual([0, expect.stringContaining("did not occur")]);
 });
 
 describe("what a pass has not covered", () => {
@@ -302,22 +307,21 @@ it.runIf(has("redis"))("serve sends the tests to a worker that lacks their file"
   }
 });
 
-it.runIf(has("git"))(
-  "bisect runs a test that no commit contains",
-  async () => {
-    const { cwd, spawn } = withTests(staleVote);
-    const settings = ["-c", "user.name=A", "-c", "user.email=a@example.org"];
-    const git = (...words: string[]) => execaSync("git", [...settings, ...words], { cwd });
-    git("init", "--quiet");
-    for (const [i, raft] of [labStyle, buggy, buggy].entries()) {
-      writeFileSync(join(cwd, "raft.ts"), `export * from ${JSON.stringify(raft)}; // ${i}`);
-      git("add", "raft.ts");
-      git("commit", "--quiet", "-m", `commit ${i}`);
-    }
-    const { stdout } = await spawn(..."bisect HEAD~2 HEAD --raft raft.ts --tests t.ts".split(" "));
-    expect(stdout).toMatch(/\nFirst bad commit: \w+ commit 1\n/);
-  },
-);
+it.runIf(has("git"))("bisect runs a test that no commit contains", async () => {
+  const { cwd, spawn } = withTests(staleVote);
+  const settings = ["-c", "user.name=A", "-c", "user.email=a@example.org"];
+  const git = (...words: string[]) => execaSync("git", [...settings, ...words], { cwd });
+  git("init", "--quiet");
+  for (const [i, raft] of [labStyle, buggy, buggy].entries()) {
+    writeFileSync(join(cwd, "raft.ts"), `export * from ${JSON.stringify(raft)}; // ${i}`);
+    git("add", "raft.ts");
+    git("commit", "--quiet", "-m", `commit ${i}`);
+  }
+  const { stdout } = await spawn(
+    ..."bisect HEAD~2 HEAD --raft raft.ts --tests t.ts -p 1".split(" "),
+  );
+  expect(stdout).toMatch(/\nFirst bad commit: \w+ commit 1\n/);
+});
 
 it("init writes tests that pass, and overwrites nothing", async () => {
   const { run } = withTests("");
