@@ -27,11 +27,6 @@ async function failureOf(fault: Fault, change = (code: string) => code) {
   for (const job of jobsOf(test, seeds)) {
     const [quick] = await runAll(raft, [job], { confirmFailures: false, traceLevel: "none" });
     if (quick!.failure !== undefined)
-      (await import("node:fs")).appendFileSync(
-        "/tmp/m/debug.seeds",
-        `${job.iteration + 1} ${test} ${JSON.stringify(edits[0]![0])}\n`,
-      ); //TMP
-    if (quick!.failure !== undefined)
       return (await runAll(raft, [job], { record: true }))[0]!.failure;
   }
   return undefined;
