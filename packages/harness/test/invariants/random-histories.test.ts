@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { scaled } from "../../../../scripts/test-parameters.mjs";
 import { InvariantViolation } from "../../../checks/src/invariants/violation-error.ts";
 import { type InvariantKey, invariants } from "../../../results/src/failure/invariant-catalogue.ts";
 import { ToyCluster, type ToyFault, toyFaults } from "../support/toy-cluster.ts";
@@ -14,7 +13,7 @@ import { definitions, firstViolation } from "./definitions.ts";
 
 const decisionLists = fc.array(fc.nat(1 << 24), { minLength: 150, maxLength: 320, size: "max" });
 const sizes = fc.constantFrom(3, 3, 3, 2, 4, 5);
-const runsPerFault = scaled(30);
+const runsPerFault = 50;
 
 function namesOf(keys: readonly InvariantKey[]): string[] {
   return keys.map((key) => invariants[key].name);
@@ -132,7 +131,7 @@ it.each(independent)(
         expect(found).toBe(expected);
         if (expected < Number.POSITIVE_INFINITY) violated++;
       }),
-      { numRuns: scaled(80), seed: 3, endOnFailure: true },
+      { numRuns: 120, seed: 3, endOnFailure: true },
     );
     expect(violated).toBeGreaterThan(3);
   },
