@@ -3,7 +3,7 @@ import type { ShownEvent } from "@raft-stress/results";
 import { withStorySteps } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { enginesOfTier, repetition } from "../../../../scripts/tiers.mjs";
+import { engines, sample } from "../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import type { PublicFailure } from "../../../results/test/findings.ts";
 import { newDirectory, runLines } from "../support/command.ts";
@@ -24,49 +24,49 @@ async function fail(BUG: string, command: string) {
   return { failure: run as unknown as PublicFailure, ask };
 }
 
-const failures = repetition({
-  usual: [["blocked-voter", "raft TestReElection2A -T 15s"]],
-  nightly: [
-    ["blocked-voter", "raft TestReElection2A -T 15s"],
-    ["blocked-ticker", "raft TestInitialElection2A"],
-    ["blocked-applier", "kv TestLateApply -T 15s"],
-    ["locked-apply", "raft TestSnapshotBasic2D -T 30s"],
-    ["heartbeat-waits", "raft TestLeaderFailure2B"],
-    ["no-back-up", "raft TestFailAgree2B"],
-    ["two-votes", "raft TestManyElections2A"],
-    ["two-votes", "raft TestEqualHalves2X"],
-    ["unsaved-term", "raft TestCandidateRestarts2C"],
-    ["repeats", "raft TestSnapshotBasic2D"],
-    ["log-panic", "raft TestSnapshotInstall2D"],
-    ["append-lost", "kv TestLostAppend"],
-  ],
-});
+const failures = [
+  ["blocked-voter", "raft TestReElection2A -T 15s"],
+  ["blocked-ticker", "raft TestInitialElection2A"],
+  ["blocked-applier", "kv TestLateApply -T 15s"],
+  ["locked-apply", "raft TestSnapshotBasic2D -T 30s"],
+  ["heartbeat-waits", "raft TestLeaderFailure2B"],
+  ["no-back-up", "raft TestFailAgree2B"],
+  ["two-votes", "raft TestManyElections2A"],
+  ["two-votes", "raft TestEqualHalves2X"],
+  ["unsaved-term", "raft TestCandidateRestarts2C"],
+  ["repeats", "raft TestSnapshotBasic2D"],
+  ["log-panic", "raft TestSnapshotInstall2D"],
+  ["append-lost", "kv TestLostAppend"],
+] as const;
 
 describe.runIf(has("linux", "go"))("a failed Go lab", () => {
-  describe.each(enginesOfTier)("on the engine %s", (engine) => {
-    it.each(failures)("has one time for each event of %s in %s", async (fault, command) => {
-      const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);
-      const steps = withStorySteps(
-        failure.explanation?.steps ?? failure.evidence ?? [],
-        failure.story,
-      );
-      expect(steps).not.toEqual([]);
-      const all = await ask();
-      for (const { event, atMs, text, place } of steps) {
-        const entries = all.filter((entry) => entry.event === event);
-        expect(entries, text).not.toEqual([]);
-        // A goroutine's work takes a little virtual time.
-        for (const entry of entries)
-          expect(Math.abs(entry.atMs - atMs), `${text}, ${entry.text}`).toBeLessThan(1);
-        if (text.includes("began to wait")) expect(entries.at(-1).stack[0]).toBe(place);
-      }
-      const end = all.at(-1);
-      for (const entry of all.filter(({ event }) => event === end.event))
-        expect(end.atMs - entry.atMs, entry.text).toBeLessThan(1);
-      const { event, atMs } = steps.at(-1)!;
-      const [state] = await ask("--state", `${event}`);
-      expect(Math.abs(state.atMs - atMs)).toBeLessThan(1);
-    });
+  describe.each(engines)("on the engine %s", (engine) => {
+    it.each(sample(failures, 1))(
+      "has one time for each event of %s in %s",
+      async (fault, command) => {
+        const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);
+        const steps = withStorySteps(
+          failure.explanation?.steps ?? failure.evidence ?? [],
+          failure.story,
+        );
+        expect(steps).not.toEqual([]);
+        const all = await ask();
+        for (const { event, atMs, text, place } of steps) {
+          const entries = all.filter((entry) => entry.event === event);
+          expect(entries, text).not.toEqual([]);
+          // A goroutine's work takes a little virtual time.
+          for (const entry of entries)
+            expect(Math.abs(entry.atMs - atMs), `${text}, ${entry.text}`).toBeLessThan(1);
+          if (text.includes("began to wait")) expect(entries.at(-1).stack[0]).toBe(place);
+        }
+        const end = all.at(-1);
+        for (const entry of all.filter(({ event }) => event === end.event))
+          expect(end.atMs - entry.atMs, entry.text).toBeLessThan(1);
+        const { event, atMs } = steps.at(-1)!;
+        const [state] = await ask("--state", `${event}`);
+        expect(Math.abs(state.atMs - atMs)).toBeLessThan(1);
+      },
+    );
 
     it("says where the goroutines wait at the end", async () => {
       const command = `raft TestReElection2A -T 15s --engine ${engine}`;

@@ -1,13 +1,14 @@
 // The comparison of a TypeScript service's replicas, through the command.
 import { describe, expect, it } from "vitest";
-import { newDirectory, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const service = fileOf("packages/cli/test/fixtures/diverging-kv.mjs");
 const test = ["--kv", service, "TestSnapshotRPC3B", "-n", "1", "--seed", "1"];
 
 async function run(BUG: string, args: readonly string[], cwd = newDirectory()) {
-  const { stdout, exitCode } = await start(args, { cwd, env: { BUG } });
+  const { stdout, exitCode } = await execute(args, { cwd, env: { BUG } });
   return { text: stdout.replaceAll(/\s+/g, " "), exitCode };
 }
 

@@ -25,7 +25,7 @@ async function failureOf(fault: Fault, change = (code: string) => code) {
   writeFileSync(path, code);
   const raft = await bundle(path);
   for (const job of jobsOf(test, seeds)) {
-    const [quick] = await runAll(raft, [job], { confirmFailures: false });
+    const [quick] = await runAll(raft, [job], { confirmFailures: false, traceLevel: "none" });
     if (quick!.failure !== undefined)
       return (await runAll(raft, [job], { record: true }))[0]!.failure;
   }
@@ -61,7 +61,6 @@ function linesOf(failure: Failure): readonly string[] {
 
 it.each(Object.entries({ misplaced, misblamed, earlier, clues }))(
   "explains the faults: %s",
-  { tags: "nightly" },
   async (group, faults) => {
     const blocks: string[] = [];
     for (const [name, fault] of Object.entries(faults)) {
