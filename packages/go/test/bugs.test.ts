@@ -15,16 +15,13 @@ import { faultyLab, writeOldLab } from "./support/faulty-lab.ts";
 const maxRuns = 200;
 const noAgreement = /one\(\d+\) failed to reach agreement/;
 
-/** Faults, a test that can expose each, and the first run that does. If not, others are tried. */
+/**
+ * Faults, a test that can expose each, and the first run that does. If not, others are tried.
+ * go-explanations.test.ts in packages/cli has more.
+ */
 const bugs = [
   { name: "late-arguments", test: "TestRejoin2B", run: 10, failure: /^Election Safety$/ },
   { name: "stale-votes", test: "TestManyElections2A", run: 15, failure: /^Election Quorum$/ },
-  {
-    name: "locked-apply",
-    test: "TestSnapshotBasic2D",
-    run: 1,
-    failure: /test timed out.*\(\*Raft\)\.Snapshot\(/s,
-  },
   {
     name: "early-index",
     test: "TestConcurrentStarts2B",
@@ -33,10 +30,6 @@ const bugs = [
   },
   { name: "old-replies", test: "TestSnapshotInstallUnreliable2D", run: 6, failure: noAgreement },
   { name: "late-refusals", test: "TestSnapshotInstallUnreliable2D", run: 14, failure: noAgreement },
-  { name: "no-back-up", test: "TestFailAgree2B", run: 1, failure: noAgreement },
-  { name: "unsaved-term", test: "TestCandidateRestarts2C", run: 1, failure: /^Stable Storage$/ },
-  { name: "longer-log", test: "TestRejoin2B", run: 1, failure: /^State Machine Safety$/ },
-  { name: "two-votes", test: "TestManyElections2A", run: 1, failure: /^One Vote per Term$/ },
 ];
 
 /** Compiles a package. `with` returns its runner for a fault: each reads the variables once. */

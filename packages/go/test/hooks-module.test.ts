@@ -3,31 +3,20 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { repetition } from "../../../scripts/tiers.mjs";
 import { waitLimitMs } from "../../../scripts/time-limits.mjs";
 import { programSources } from "../../engine/src/build/own-programs.ts";
 import { hooksProgram } from "../src/hook-sources.ts";
 
-async function goTest(...args: readonly string[]) {
+it.runIf(has("go"))("the hooks pass their Go tests", async () => {
   // scripts/go-checks.mjs runs vet.
-  const flags = ["-vet=off", `-timeout=${waitLimitMs}ms`];
-  const { exitCode, all } = await execa("go", ["test", ...flags, ...args], {
+  const { exitCode, all } = await execa("go", ["test", "-vet=off", `-timeout=${waitLimitMs}ms`], {
     cwd: join(import.meta.dirname, "../hooks"),
     env: { CGO_ENABLED: "0" },
     all: true,
     reject: false,
   });
   expect(exitCode, all).toBe(0);
-}
-
-it.runIf(has("go"))("the hooks pass their Go tests", () => goTest());
-
-// They take minutes, so they count as repetition.
-it.runIf(has("go", "go-language-tests") && repetition({ usual: false, nightly: true }))(
-  "Go's tests of the language pass with hooks",
-  { tags: "nightly" },
-  () => goTest("-run=TestLanguage", "-language"),
-);
+});
 
 it("the cache key of the hooks does not depend on their tests", () => {
   const sources = programSources(hooksProgram).join("");

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { atNight } from "../../../scripts/tiers.mjs";
+import { sample } from "../../../scripts/test-parameters.mjs";
 import { compileTests, GoRunner } from "../dist/index.js";
 
 interface Fixture {
@@ -24,7 +24,7 @@ const processes = {
 };
 const lab = { path: "../../../examples/go-lab/raft", exitCodes: { TestUnreliableAgree2C: 0 } };
 
-it.runIf(has("go")).each([resumption, ...atNight<Fixture>(processes, lab)])(
+it.runIf(has("go")).each(sample<Fixture>([resumption, processes, lab], 1))(
   "$path has the same runs with and without restructuring",
   async ({ path, exitCodes }) => {
     const directory = fileURLToPath(new URL(path, import.meta.url));

@@ -1,7 +1,7 @@
 // Compares the copy of a stored log with an array, after every short sequence of steps.
 import assert from "node:assert/strict";
 import { expect, it } from "vitest";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../scripts/test-parameters.mjs";
 import { UncertainLog } from "../../src/raft/observer/numbering.ts";
 import type { Element } from "../../src/raft/observer/report-types.ts";
 import { StoredLog } from "../../src/raft/observer/stored-log.ts";
@@ -10,7 +10,7 @@ import { StoredLog } from "../../src/raft/observer/stored-log.ts";
 type Log = string;
 
 /** Entries come from these logs, which satisfy Log Matching. */
-const leaders = repetition({ usual: ["11", "122"], nightly: ["111", "113", "122"] });
+const leaders = ["11", "122", "113", "111"].slice(0, 1 + scaled(1));
 const maxSteps = 4;
 
 interface Step {

@@ -1,7 +1,7 @@
 // Tests the explanations of faults in a Go lab and its service. The expected texts are in
 // ./explanations. To write them again:
 //
-//     TEST_TIER=nightly npx vitest run packages/cli/test/subjects/go/go-explanations -u
+//     npx vitest run packages/cli/test/subjects/go/go-explanations -u
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -9,13 +9,14 @@ import { basename, join } from "node:path";
 import { findingOf, withStorySteps } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { atNight, includesTier } from "../../../../../scripts/tiers.mjs";
+import { sample } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
-import type { PublicFailure } from "../../../../results/test/findings.ts";
+import { byKind, type PublicFailure } from "../../../../results/test/findings.ts";
 import { reportsIn } from "../../reports/truth/recording.ts";
 import { untrueIn } from "../../reports/truth/reports.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
+import { openedPackage } from "../../support/opened-package.ts";
 
 /** Returns what a block shows of a failure. A seed always gives the same servers and numbers. */
 function textOf({ cause, explanation, story, place }: PublicFailure): string {
@@ -51,59 +52,79 @@ async function failures(BUG: string, command: string, output = newDirectory()) {
 const isRecordedHere = () =>
   / go1\.26\S* linux\/amd64/.test(execFileSync("go", ["version"], { encoding: "utf8" }));
 
+/** The first run that fails with the recorded Go, and a time limit. */
+type Fault = [name: string, directory: "kv" | "raft", test: string, run: number, seconds?: number];
+
+const faults: readonly Fault[] = [
+  ["printed-fatal", "kv", "TestPrintedFatal", 0],
+  ["error-then-hang", "kv", "TestErrorThenHang", 0, 5],
+  ["append-lost", "kv", "TestLostAppend", 0],
+  ["append-ignored", "kv", "TestHistory", 0],
+  ["snapshot-not-read", "kv", "TestStateAfterRestart", 0],
+  ["blocked-applier", "kv", "TestLateApply", 0, 15],
+  ["endless-retry", "kv", "TestHistory", 0, 6],
+  ["unsaved-entries", "kv", "TestTwoGroups", 0],
+  ["blocked-ticker", "raft", "TestInitialElection2A", 0],
+  ["log-panic", "raft", "TestSnapshotInstall2D", 0],
+  ["old-term-commit", "raft", "TestFigure82C", 0],
+  ["no-back-up", "raft", "TestFailAgree2B", 0],
+  ["two-votes", "raft", "TestManyElections2A", 0],
+  ["unsaved-term", "raft", "TestCandidateRestarts2C", 0],
+  ["no-commit", "raft", "TestBasicAgree2B", 0],
+  ["snapshot-erased", "raft", "TestSnapshotInit2D", 0],
+  ["buffered-fatal", "kv", "TestBufferedFatal", 0],
+  ["append-twice", "kv", "TestSnapshotRestarts", 0],
+  ["numbered-attempts", "kv", "TestUnreliable", 0],
+  ["empty-error", "kv", "TestUnreliable", 0, 8],
+  ["retries-at-once", "kv", "TestHistory", 0],
+  ["numbered-retries", "kv", "TestHistory", 0],
+  ["slow-start", "kv", "TestSpeed", 0],
+  ["success-without-entries", "kv", "TestSnapshotRestarts", 0],
+  ["keeps-conflict", "kv", "TestLostAppend", 0],
+  ["sleeps-with-lock", "raft", "TestBasicAgree2B", 0],
+  ["heartbeat-waits", "raft", "TestLeaderFailure2B", 0],
+  ["late-entries", "raft", "TestRejoin2B", 0],
+  ["panic-after-kill", "raft", "TestPersist12C", 0],
+  ["log-fatal", "raft", "TestSnapshotInstall2D", 0],
+  ["unsaved-vote", "raft", "TestManyElections2A", 0],
+  ["longer-log", "raft", "TestRejoin2B", 0],
+  ["wrong-last-term", "raft", "TestLeaderFailure2B", 0],
+  ["no-op-entry", "raft", "TestBasicAgree2B", 0],
+  ["locked-apply", "raft", "TestSnapshotBasic2D", 0, 30],
+  ["snapshot-keeps-log", "raft", "TestSnapshotInstall2D", 0],
+];
+
 describe.runIf(has("linux", "go"))("explanations for Go", () => {
-  it.each([
-    ["printed-fatal", "kv TestPrintedFatal -n 1"],
-    ["error-then-hang", "kv TestErrorThenHang -n 1 -T 5s"],
-    ["append-lost", "kv TestLostAppend -n 2"],
-    ["append-ignored", "kv TestHistory -n 1"],
-    ["snapshot-not-read", "kv TestStateAfterRestart -n 1"],
-    ["blocked-applier", "kv TestLateApply -n 2 -T 15s"],
-    ["endless-retry", "kv TestHistory -n 1 -T 6s"],
-    ["unsaved-entries", "kv TestTwoGroups -n 2"],
-    ["blocked-ticker", "raft TestInitialElection2A -n 1"],
-    ["log-panic", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
-    ["old-term-commit", "raft TestFigure82C -n 5 -x"],
-    ["no-back-up", "raft TestFailAgree2B -n 1"],
-    ["two-votes", "raft TestManyElections2A -n 30 -x"],
-    ["unsaved-term", "raft TestCandidateRestarts2C -n 1"],
-    ["no-commit", "raft TestBasicAgree2B -n 1"],
-    ["snapshot-erased", "raft TestSnapshotInit2D -n 3 -x"],
-    ...atNight(
-      ["buffered-fatal", "kv TestBufferedFatal -n 1"],
-      ["append-twice", "kv TestSnapshotRestarts -n 2"],
-      ["numbered-attempts", "kv TestUnreliable -n 2"],
-      ["empty-error", "kv TestUnreliable -n 1 -T 8s"],
-      ["retries-at-once", "kv TestHistory -n 1"],
-      ["numbered-retries", "kv TestHistory -n 1"],
-      ["slow-start", "kv TestSpeed -n 1"],
-      ["success-without-entries", "kv TestSnapshotRestarts -n 10 -x"],
-      ["keeps-conflict", "kv TestLostAppend -n 1"],
-      ["sleeps-with-lock", "raft TestBasicAgree2B -n 60 -x"],
-      ["heartbeat-waits", "raft TestLeaderFailure2B -n 4 -x"],
-      ["late-entries", "raft TestRejoin2B -n 20 -x"],
-      ["panic-after-kill", "raft TestPersist12C -n 1"],
-      ["log-fatal", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
-      ["unsaved-vote", "raft TestManyElections2A -n 30 -x"],
-      ["longer-log", "raft TestRejoin2B -n 4 -x"],
-      ["wrong-last-term", "raft TestLeaderFailure2B -n 1"],
-      ["no-op-entry", "raft TestBasicAgree2B -n 1"],
-      ["locked-apply", "raft TestSnapshotBasic2D -n 2 -x -T 30s"],
-      ["snapshot-keeps-log", "raft TestSnapshotInstall2D -n 3 -x"],
-    ),
-  ])("explains %s", async (fault, command) => {
+  const packages = {
+    kv: openedPackage(() => join(faultyLab(), "kv")),
+    raft: openedPackage(() => join(faultyLab(), "raft")),
+  };
+
+  async function firstFailure(...[name, directory, test, iteration, seconds]: Fault) {
+    const each = { test, iteration, timeoutMs: seconds && 1000 * seconds };
+    const { outcome, failure, result } = await packages[directory].search(name, each, 60);
+    // The notes of the repetition must not change the run.
+    expect(outcome).not.toMatch(/pass|nondeterministic/);
+    return { failure: failure!, seed: result.job.seed };
+  }
+
+  it.each(faults)("explains %s", async (...fault) => {
+    const text = textOf(byKind((await firstFailure(...fault)).failure));
+    const file = join(import.meta.dirname, "explanations", `${fault[0]}.txt`);
+    if (isRecordedHere()) await expect(text).toMatchFileSnapshot(file);
+    else expect(text).toContain(readFileSync(file, "utf8").split("\n")[0]);
+  });
+
+  it.each(sample(faults, 3))("stores an explanation of %s that is true", async (...fault) => {
+    const [BUG, directory, test, , seconds] = fault;
+    const { failure, seed } = await firstFailure(...fault);
     const output = newDirectory();
-    const found = await failures(fault, command, output);
-    const texts = found.map(textOf);
-    expect(texts).not.toEqual([]);
-    const file = join(import.meta.dirname, "explanations", `${fault}.txt`);
-    if (isRecordedHere()) await expect(texts.join("\n")).toMatchFileSnapshot(file);
-    else expect(texts.join("\n")).toContain(readFileSync(file, "utf8").split("\n")[0]);
-    // The whole recording of a storm takes as long as those of many other faults together.
-    if (found[0]!.property === "No Event Storm" && !includesTier("nightly")) return;
+    const command = `${directory} ${test} --seed ${seed} -n 1${seconds ? ` -T ${seconds}s` : ""}`;
+    const found = await failures(BUG, command, output);
+    expect(found).toMatchObject([{ cause: failure.cause }]);
     // Only stored explanations are compared with their recordings.
     expect(!!findingOf(reportsIn(output)[0]!.failure, "explanation")).toBe(!!found[0]!.explanation);
-    expect(await untrueIn(output, { cwd: faultyLab(), env: { BUG: fault } })).toEqual([]);
+    expect(await untrueIn(output, { cwd: faultyLab(), env: { BUG } })).toEqual([]);
   });
 
   it("explains with lines as WebAssembly, too", async () => {
@@ -115,7 +136,7 @@ describe.runIf(has("linux", "go"))("explanations for Go", () => {
 
   it("finds no fault in the service without one", async () => {
     const command =
-      "kv TestLostAppend TestLateApply TestHistory TestSpeed -n 2 --check-determinism";
+      "kv TestLostAppend TestLateApply TestHistory TestSpeed -n 1 --check-determinism";
     expect(await failures("", command)).toEqual([]);
   });
 });

@@ -2,15 +2,13 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { findingOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { reportsIn } from "../../reports/truth/recording.ts";
 import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 
 describe.runIf(has("linux", "go"))("a lab that hangs", () => {
-  const engines = repetition({ usual: ["native"], nightly: ["native", "wasm"] });
-
   it.each(engines)("is explained where the hang began, on %s", async (engine) => {
     const output = newDirectory();
     const options = { cwd: faultyLab(), env: { BUG: "endless-retry" } };

@@ -1,62 +1,17 @@
-// A copy of examples/go-server whose threshold for snapshots no ordinary plan reaches.
-import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+// examples/go-server with a threshold for snapshots that no ordinary plan reaches.
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../support/command.ts";
-import { fileOf } from "../../support/rafts.ts";
-
-const faults = `package main
-
-import ("log"; "os"; "strings"; "time")
-
-var fault = os.Getenv("FAULT")
-
-func chatter(lines, bytes int) {
-	for range lines {
-		log.Print(strings.Repeat("x", bytes))
-		time.Sleep(time.Millisecond)
-	}
-}
-
-func init() {
-	if len(os.Args) != 3 || os.Args[1] != "0" { return }
-	switch fault {
-	case "needs-all": go chatter(1, 2<<20)
-	case "prints-gigabytes": go chatter(1200, 1<<20)
-	}
-}
-`;
+import { unusualServer } from "../../../../go/test/support/server-mutants.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 
 describe.runIf(has("linux", "go"))("a server that takes a snapshot after 1,000 entries", () => {
-  let cwd: string;
-  beforeAll(() => {
-    cwd = newDirectory();
-    cpSync(fileOf("examples/go-server"), cwd, { recursive: true });
-    const edit = (name: string, from: string, to: string) => {
-      const text = readFileSync(join(cwd, name), "utf8");
-      expect(text).toContain(from);
-      writeFileSync(join(cwd, name), text.replace(from, to));
-    };
-    edit("raft.go", "snapshotThreshold = 50", "snapshotThreshold = 1000");
-    edit("store.go", "maps.Copy(s.values, values)", 'if fault != "drops-data" { $& }');
-    edit(
-      "replication.go",
-      "r.isMajority(replicas)",
-      '$& && (fault != "needs-all" || replicas > 2)',
-    );
-    edit(
-      "cluster_test.go",
-      ") State(",
-      ") LongLogWrites() int { return 2200 }\nfunc (RaftStressCluster) state(",
-    );
-    writeFileSync(join(cwd, "faults.go"), faults);
-  });
-
   async function run(FAULT: string, ...args: string[]) {
     const logs = newDirectory();
     const options = ["-n", "1", "--seed", "1", "--explain-budget", "0", "--no-report", "-o", logs];
-    const ended = await start(["--go", ".", ...args, ...options], { cwd, env: { FAULT } });
+    const ended = await execute(["--go", unusualServer(), ...args, ...options], { env: { FAULT } });
     return { ...ended, logs, text: `${ended.stderr} ${ended.stdout}`.replaceAll(/\s+/g, " ") };
   }
 
@@ -69,18 +24,13 @@ describe.runIf(has("linux", "go"))("a server that takes a snapshot after 1,000 e
     expect(long.exitCode).toBe(1);
   });
 
-  it("passes a long log of its own length, with the invariants", { tags: "nightly" }, async () => {
-    const { text, exitCode } = await run("", "TestClusterLongLog", "--stats");
+  it("passes a long log of its own length, with the invariants and 1 GB of output", async () => {
+    const { text, exitCode } = await run("prints-gigabytes", "TestClusterLongLog", "--stats");
     expect(text).toMatch(/13 invariants checked.* [23],\d\d\d acknowledged writes/);
     expect(text).toMatch(/values of up to 32,000 bytes, and states of up to [123]\d,\d{3},\d{3} /);
     expect(text).toMatch(/[1-9] snapshot installation/);
     expect(text).not.toContain("Try a long log");
     expect(exitCode).toBe(0);
-  });
-
-  it("may print more than 1 GB in a long log", { tags: "nightly" }, async () => {
-    const { text } = await run("prints-gigabytes", "TestClusterLongLog");
-    expect(text).toContain("1 passed, 0 failed");
   });
 
   it("has the long output of a failed trial run only in the log of that run", async () => {

@@ -1,23 +1,32 @@
-// Real servers with a hand-written Raft, through the command. packages/go/test/own-raft has the
+// Real servers with a hand-written Raft. packages/go/test/own-raft has the
 // cases of the recognition and of each check.
-import { appendFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { pathToFileURL } from "node:url";
-import { chromium } from "playwright-core";
-import { describe, expect, it, onTestFinished } from "vitest";
-import { has, pathOf } from "../../../../../scripts/programs.mjs";
-import { atNight, repetition } from "../../../../../scripts/tiers.mjs";
-import { waitLimitMs } from "../../../../../scripts/time-limits.mjs";
-import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
-import { faultyServer, serverMutants } from "../../../../go/test/support/server-mutants.ts";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parsePage } from "@raft-stress/report";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { sample, scaled } from "../../../../../scripts/test-parameters.mjs";
+import {
+  copyToEdit,
+  goSourcesIn,
+  replaceIn,
+  sharedFixture,
+} from "../../../../go/test/support/go-directories.ts";
+import {
+  faultyServer,
+  serverMutants,
+  unusualServer,
+} from "../../../../go/test/support/server-mutants.ts";
 import { hideState, storeLogInBolt } from "../../../../go/test/support/stored-server.ts";
 import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
+import { openedPackage } from "../../support/opened-package.ts";
 import { change } from "../../support/plan-faults.ts";
 import { fileOf } from "../../support/rafts.ts";
+import { smallServer } from "../../support/small-server.ts";
 
 const example = fileOf("examples/go-server");
-const styleOf = (name: string) => fileOf(`packages/go/test/fixtures/raft-styles/${name}`);
+const styles = fileOf("packages/go/test/fixtures/raft-styles");
 const plan = (steps: string) => ["TestClusterWeather", "--plan", `cluster:3 ${steps}`, "-n", "1"];
 
 const search = ["TestCluster", "-n", "20", "--bail"];
@@ -29,40 +38,64 @@ async function run(directory: string, args: readonly string[], env = {}) {
   return { text: `${stderr} ${stdout}`.replaceAll(/\s+/g, " "), exitCode, cwd };
 }
 
-function copyOfExample(file: string, from: string, to: string) {
-  const directory = copyToEdit(example);
-  change(join(directory, file), from, to);
-  return directory;
+/** Returns the directory of a server in raft-styles, after changes that FAULT turns on. */
+function styleOf(name: string): string {
+  const sources = goSourcesIn(styles);
+  // The log of the event loop is in another module of the repository.
+  const logModule = "example.com/raft-styles/eventloop/raftlog";
+  sources.set("eventloop/raftlog/go.mod", `module ${logModule}\ngo 1.22\n`);
+  const required = `require ${logModule} v0.0.0\nreplace ${logModule} => ./eventloop/raftlog\n`;
+  sources.set("go.mod", sources.get("go.mod") + required);
+  // The entries of the log from 0 differ only within an interface.
+  for (const [from, to] of [
+    ["Command kit.Command", "Command any; Typed kit.Command"],
+    ["Command: command", "Command: fmt.Sprint(command), Typed: command"],
+    ["].Command)", "].Typed)"],
+    [
+      "next-1))",
+      `$&; if c.commitIndex >= 20 { switch os.Getenv("FAULT") {
+        case "cuts-last": c.log = c.log[:c.commitIndex]
+        case "cuts-first": c.log = c.log[1:] } }`,
+    ],
+  ] as const)
+    replaceIn(sources, "zerobased/main.go", from, to);
+  const race = `if os.Getenv("FAULT") == "races" {
+    for range 2 { go func() { s.votedFor = s.addr }() } }`;
+  replaceIn(sources, "atomics/main.go", "s.setRole(RoleLeader)", `$&; ${race}`);
+  return join(sharedFixture("raft-styles", sources), name);
 }
 
 describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
-  const tests = repetition({
-    usual: [
-      "TestClusterLeaderChurn",
-      "TestClusterSnapshotCrashes",
-      "TestClusterPowerLoss",
-      "-n",
-      "1",
-    ],
-    nightly: ["TestCluster", "-n", "5"],
-  });
-
-  it.each([
-    { name: "the example", directory: example },
-    ...atNight(
-      { name: "an event loop", directory: styleOf("eventloop") },
-      { name: "a log from 0", directory: styleOf("zerobased") },
-      { name: "atomic fields", directory: styleOf("atomics") },
-    ),
-  ])("that is correct passes all invariants: $name", async ({ directory }) => {
-    const { text, exitCode } = await run(directory, tests);
+  function expectAllInvariants({ text, exitCode }: Awaited<ReturnType<typeof run>>) {
     expect(exitCode, text).toBe(0);
     expect(text.match(/checking \d+ invariants/g)).toEqual(["checking 13 invariants"]);
     expect(text).not.toMatch(/Log Matching|One Vote per Term|define Leads/);
+  }
+
+  const correctServers = [
+    { name: "the example", directory: faultyServer },
+    ...["eventloop", "zerobased", "atomics"].map((name) => ({
+      name,
+      directory: () => styleOf(name),
+    })),
+  ];
+
+  it.each(sample(correctServers, 1))("passes generated plans: $name", async ({ directory }) => {
+    const tests = ["LeaderChurn", "SnapshotCrashes", "PowerLoss"].map((it) => `TestCluster${it}`);
+    expectAllInvariants(await run(directory(), [...tests, "-n", `${scaled(1)}`]));
+  });
+
+  it("passes as an event loop whose log is in another module", async () => {
+    const steps = "isolate:L write:L:2 successor heal wait:500 kill:all";
+    expectAllInvariants(await run(styleOf("eventloop"), plan(steps)));
   });
 
   it("says why it has checked fewer invariants than it announced", async () => {
-    const { text } = await run(example, [...plan("wait:10"), "--skip-invariants", "commit-rule"]);
+    const { text } = await run(faultyServer(), [
+      ...plan("wait:10"),
+      "--skip-invariants",
+      "commit-rule",
+    ]);
     expect(text).toContain("checking 12 invariants");
     const [, checked, missed] = /(\d+) invariants checked (\d+) invariants? not checked/.exec(
       text,
@@ -71,103 +104,96 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(text).toMatch(/because no run had an event to check: [^:]*Stable Storage/);
   });
 
-  it("has operations that can be followed into its log", async () => {
-    const { cwd } = await run(example, [...plan("write:L:1 wait:200"), "--archive"]);
-    const question = ["logs", "logs/TestClusterWeather_0.log", "--operation", "Put"];
-    const { stdout, stderr } = await execute(question, { cwd });
-    expect(stdout, stderr).toMatch(/S\d proposed it as entry \d+ +\S+\.go:\d+/);
-  });
-
-  it("is checked although its names mislead and its log is behind a store", {
-    tags: "nightly",
-  }, async () => {
+  it("is checked although its names mislead and its log is behind a store", async () => {
     const directory = copyToEdit(example);
     hideState(directory);
-    const correct = await run(directory, tests);
-    expect(correct.text).toMatch(/checking 13 invariants .* epoch, backed, .* calls of LogStore/);
-    expect(correct.text).not.toContain("--go-names");
-    expect(correct.exitCode, correct.text).toBe(0);
-
     const env = { FAULT: "commits-alone" };
-    const { text, cwd } = await run(directory, plan("kill:FG write:L:1 wait:500 start:FG"), env);
+    const steps = [...plan("kill:FG write:L:1 wait:500 start:FG"), "--explain-budget", "0"];
+    const { text } = await run(directory, steps, env);
+    expect(text).toMatch(/checking \d+ invariants .* epoch, backed, .* calls of LogStore/);
+    expect(text).not.toContain("--go-names");
     expect(text).toContain("Durable Quorum is violated");
-    const replayed = await execute(["replay", "logs", "-n", "1"], { cwd, env });
-    expect(replayed.stdout).toContain("Durable Quorum is violated");
+    const correct = await run(directory, plan("isolate:L write:L:2 successor heal kill:all"));
+    expectAllInvariants(correct);
   });
 
-  it("gets no false alarm when a power loss undoes a transaction of bbolt", {
-    tags: "nightly",
-  }, async () => {
-    const directory = copyToEdit(example);
-    storeLogInBolt(directory);
-    const steps =
-      "leader isolate:L write:L:1 successor heal wait:1500 leader stallDisk:FG write:L:1 wait:50 " +
-      "kill:L powerOff:FG resumeDisk:FG start:FG wait:1000 leader write:L:1 wait:500";
-    const correct = await run(directory, [...plan(steps), "-n", "6"]);
-    expect(correct.text).toContain("may have undone the replacement of entries");
-    expect(correct.exitCode, correct.text).toBe(0);
+  describe("whose log is in bbolt", () => {
+    const { runSteps } = openedPackage(() => {
+      const directory = copyToEdit(example);
+      storeLogInBolt(directory);
+      return directory;
+    });
 
-    const env = { FAULT: "commits-alone" };
-    const broken = await run(directory, plan("kill:FG write:L:1 wait:500 start:FG"), env);
-    expect(broken.text).toContain("Durable Quorum is violated");
+    it("gets no false alarm when a power loss undoes a transaction", async () => {
+      const steps =
+        "leader isolate:L write:L:1 successor heal wait:1500 leader stallDisk:FG write:L:1 " +
+        "wait:50 kill:L powerOff:FG resumeDisk:FG start:FG wait:1000 leader write:L:1 wait:500";
+      let isUndone = false;
+      for (let iteration = 0; iteration < 12 && !isUndone; iteration++) {
+        const { outcome, text, facts } = await runSteps(steps, "", iteration);
+        expect(outcome, text).toBe("pass");
+        isUndone = JSON.stringify(facts).includes("may have undone the replacement of entries");
+      }
+      expect(isUndone).toBe(true);
+    });
+
+    it("is caught when it commits alone", async () => {
+      const { failure } = await runSteps("kill:FG write:L:1 wait:500 start:FG", "commits-alone");
+      expect(failure?.property).toBe("Durable Quorum");
+    });
   });
 
   describe("whose entries differ only within an interface", () => {
-    /** Followers cut their logs from index 500 on, which the trial run does not reach. */
-    function runWithCut(slice: string) {
-      const directory = copyToEdit(styleOf(""));
-      const file = join(directory, "zerobased", "main.go");
-      const source = readFileSync(file, "utf8")
-        .replace("Command kit.Command", "Command any; Typed kit.Command")
-        .replace("Command: command", "Command: fmt.Sprint(command), Typed: command")
-        .replace("].Command)", "].Typed)")
-        .replace("next-1))", `$&; if c.commitIndex >= 500 { c.log = ${slice} }`);
-      writeFileSync(file, source);
-      return run(dirname(file), plan("write:L:60 wait:1000 ".repeat(9).trim()));
-    }
+    const { runSteps } = openedPackage(() => styleOf("zerobased"));
+    const steps = "write:L:30 wait:1000";
 
-    it("is caught when it deletes the last committed entry", async () => {
-      const { text } = await runWithCut("c.log[:c.commitIndex]");
-      expect(text).toContain("Log Truncation is violated");
+    it("passes, with a log that begins at 0, if it cuts nothing", async () => {
+      const { outcome, text, run } = await runSteps(`isolate:L ${steps} successor heal kill:all`);
+      expect(run.ownRaft?.isRead).toBe(true);
+      expect(outcome, text).toBe("pass");
     });
 
-    it("gets no false alarm when it drops the first entry", { tags: "nightly" }, async () => {
-      const { text } = await runWithCut("c.log[1:]");
-      expect(text).toContain("a log was cut, and it is uncertain");
+    it("is caught when it deletes the last committed entry", async () => {
+      expect((await runSteps(steps, "cuts-last")).text).toContain("Log Truncation is violated");
+    });
+
+    it("gets no false alarm when it drops the first entry", async () => {
+      const { text, facts, run } = await runSteps(steps, "cuts-first");
+      expect(JSON.stringify([facts, run.ownRaft])).toContain("a log was cut, and it is uncertain");
       expect(text).not.toContain("Log Truncation is violated");
     });
   });
 
-  it("loses the checks of quorums in a plan that changes the membership", {
-    tags: "nightly",
-  }, async () => {
-    const { text, exitCode } = await run(
-      styleOf("atomics"),
-      plan("add wait:2000 remove:L wait:2000"),
-    );
+  describe.runIf(has("cc"))("with the race detector", () => {
+    const { runSteps } = openedPackage(() => styleOf("atomics"), { race: true });
+
+    it("has no data race because it is observed", async () => {
+      const { outcome, text, run } = await runSteps("load:20 wait:500");
+      expect(run.ownRaft?.isRead).toBe(true);
+      expect(outcome, text).toBe("pass");
+    });
+
+    it("keeps a data race on its state", async () => {
+      const { failure, text } = await runSteps("load:20 wait:500", "races");
+      expect(failure?.kind, text).toBe("race");
+    });
+  });
+
+  it("loses the checks of quorums in a plan that changes the membership", async () => {
+    const steps = "add wait:2000 remove:L wait:2000";
+    const { text, exitCode } = await run(styleOf("atomics"), plan(steps));
     expect(text).toMatch(/Not covered: .*Election Quorum, .* membership changes/);
     expect(exitCode, text).toBe(0);
   });
 
-  it("needs a majority once its joined servers have formed a cluster", async () => {
-    const failed = "if !hasReplied {";
-    const directory = copyOfExample(
-      "replication.go",
-      failed,
-      `${failed} r.commitIndex = r.lastIndex()`,
-    );
-    appendFileSync(
-      join(directory, "cluster_test.go"),
-      "func (RaftStressCluster) AfterFirstStart(context.Context, int) error { return nil }",
-    );
-    const { text } = await run(directory, plan("kill:FG write:L:1 wait:500 start:FG"));
+  it("is found in a program of files, and needs a majority once it is joined", async () => {
+    const steps = plan("kill:FG write:L:1 wait:500 start:FG");
+    const { text } = await run(unusualServer(), steps, { FAULT: "commits-alone" });
+    expect(text).toMatch(/checking \d+ invariants/);
     expect(text).toMatch(/the servers are joined.* Durable Quorum is violated/);
   });
 
-  const mutants = repetition<typeof serverMutants>({
-    usual: serverMutants.filter(({ name }) => name === "vote-not-persisted"),
-    nightly: serverMutants,
-  });
+  const mutants = sample(serverMutants, 1);
 
   it.each(mutants)("with the bug $name violates an invariant", async (mutant) => {
     const { text, exitCode } = await run(faultyServer(), search, { FAULT: mutant.name });
@@ -177,23 +203,21 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(exitCode).toBe(1);
   });
 
-  it("shows its fields and their lines in a stall and in logs", { tags: "nightly" }, async () => {
+  it("shows its fields and their lines in a stall and in logs", async () => {
     const env = { FAULT: "stops-committing" };
-    const steps = "write:L:60 wait:200 ".repeat(9).trim();
+    const steps = "write:L:60 wait:200 ".repeat(3).trim();
     const { text, cwd } = await run(faultyServer(), plan(steps), env);
     expect(text).toMatch(/S\d, the leader, has committed nothing for \S+ s, although its log has/);
     expect(text).toMatch(/S\d changed its commit index \S*replication\.go:\d+/);
     const ask = (...question: string[]) =>
       execute(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd, env });
-    expect((await ask("--state", "end")).stdout).toMatch(/commitIndex\W+499/);
+    expect((await ask("--state", "end")).stdout).toMatch(/commitIndex\W+149/);
     expect((await ask("--field", "role")).stdout).toMatch(/role = Leader.*election\.go:\d+/);
   });
 
-  it("shows the code of a violation, other objects and waiting goroutines", {
-    tags: "nightly",
-  }, async () => {
+  it("shows the code of a violation, other objects and waiting goroutines", async () => {
     const env = { FAULT: "wins-alone" };
-    const { text, cwd } = await run(faultyServer(), search, env);
+    const { text, cwd } = await run(faultyServer(), [...search, "--report"], env);
     const [, log, events] = /next: \S+ logs (\S+) --code (\S+)/.exec(text)!;
     const ask = async (...question: string[]) =>
       (await execute(["logs", log!, ...question], { cwd, env })).stdout.replaceAll(/ +/g, " ");
@@ -204,102 +228,48 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(await ask("--state", "end")).toMatch(/Goroutines that wait.* at \S*main\.go:\d+/s);
     expect(await ask("--around", "end")).toContain("STAT leader in term");
     expect(readdirSync(cwd)).toEqual(["logs"]);
+    const [cause] = parsePage(readFileSync(join(cwd, "logs", "report.html"), "utf8")).causes;
+    expect(JSON.stringify(cause)).toContain("r.role = Leader");
   });
 
-  it("shows the handler that has answered a client, without the trial's notes", async () => {
-    const { cwd } = await run(example, [...plan("write:L:1"), "-a"]);
+  it("shows a client's entry and its handler, without the trial's notes", async () => {
+    const { cwd } = await run(faultyServer(), [...plan("write:L:1 wait:200"), "-a"]);
     const ask = (...question: string[]) =>
       execute(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd });
+    const operation = await ask("--operation", "Put");
+    expect(operation.stdout, operation.stderr).toMatch(/S\d proposed it as entry \d+ +\S+\.go:\d+/);
     const results = await ask("--topics", "RETN");
     const [, event, server] = /#(\d+) +(S\d) +RETN write .*: done/.exec(results.stdout)!;
     const { stdout, stderr } = await ask("--code", event!);
     const calls = stdout.slice(stdout.search(/^#\d+ \S+ s /m));
-    expect(calls).toMatch(new RegExp(`^#\\d+ \\S+ s +${server} .*\\n\\S*(?:main|store)\\.go:`));
+    expect(calls).toMatch(
+      new RegExp(`^#\\d+ \\S+ s +${server} .*\\n\\S*(?:main|store|faults)\\.go:`),
+    );
     expect(stderr).not.toContain("invariants");
   });
 
-  it.runIf(has("linux", "go", "chromium"))(
-    "shows them in report.html",
-    { tags: "nightly" },
-    async () => {
-      const { cwd } = await run(faultyServer(), [...search, "--report"], { FAULT: "wins-alone" });
-      const browser = await chromium.launch({
-        executablePath: pathOf("chromium")!,
-        timeout: waitLimitMs,
-      });
-      onTestFinished(() => browser.close());
-      const page = await browser.newPage();
-      page.setDefaultTimeout(waitLimitMs);
-      await page.goto(pathToFileURL(join(cwd, "logs", "report.html")).href);
-      await page.locator(".diagram").waitFor();
-      expect(await page.locator("tr.leader").first().textContent()).toMatch(/^S\dleader/);
-      const text = await page.locator("article").textContent();
-      expect(text).toContain("votedFor");
-      expect(text).toContain("r.role = Leader");
-    },
-  );
+  describe("with unusual names", () => {
+    const names = (role: string) =>
+      `CurrentTerm=saved.Term,VotedFor=saved.Vote,Role=${role},CommitIndex=commit,` +
+      "Log=saved.Log,EntryTerm=Term";
+    const server = openedPackage(() => smallServer, { goNames: names("rules") });
 
-  it("with unusual names gets the invariants through the printed option", {
-    tags: "nightly",
-  }, async () => {
-    const server = fileOf("packages/go/test/fixtures/cluster");
-    const [, printed = ""] =
-      /--go-names (\S+)/.exec((await run(server, plan("wait:10"))).text) ?? [];
-    const names = printed.replace("Role=FIELD", "Role=rules");
-    // The fault also violates other invariants, and the version of Go decides which comes first.
-    const args = ["TestClusterPowerLoss", "-n", "30", "--go-names", names];
-    const env = { FAULT: "no-folder-sync" };
-    const { text, cwd } = await run(server, args, env);
-    expect(text).toContain("is violated by a restart");
-    expect((await execute(["replay", "logs", "-n", "1"], { cwd, env })).stdout).toContain(
-      "is violated by a restart",
-    );
-  });
-
-  it("is found in a program that is run from its files", async () => {
-    const files = readdirSync(example).filter((name) => /(?<!_test)\.go$/.test(name));
-    const directory = copyOfExample("cluster_test.go", '"."', files.map((it) => `"${it}"`).join());
-    expect((await run(directory, plan("wait:10"))).text).toContain("checking 13 invariants");
-  });
-
-  it("is found in another module of the repository", async () => {
-    const directory = copyToEdit(styleOf(""));
-    const logModule = "example.com/raft-styles/eventloop/raftlog";
-    writeFileSync(join(directory, "eventloop/raftlog/go.mod"), `module ${logModule}\ngo 1.22\n`);
-    const lines = `require ${logModule} v0.0.0\nreplace ${logModule} => ./eventloop/raftlog\n`;
-    appendFileSync(join(directory, "go.mod"), lines);
-    const { text } = await run(join(directory, "eventloop"), plan("wait:10"));
-    expect(text).toContain("checking 13 invariants");
+    it("gets the invariants through the printed option", async () => {
+      const { text } = await run(smallServer, plan("wait:10"));
+      expect(text).toContain(`--go-names ${names("FIELD")} `);
+      const steps = "cluster:3 looseFolders write:L:1 wait:30 powerOff:all";
+      const each = { test: "TestClusterWeather", plan: steps };
+      expect((await server.search("no-folder-sync", each, 5)).text).toMatch(
+        /violated by a restart/,
+      );
+    });
   });
 
   it("runs without hooks that do not compile, and says why", async () => {
-    const directory = copyOfExample(
-      "raft.go",
-      "type Role int",
-      "type Role int\nvar raftStressState int",
-    );
+    const directory = join(copyToEdit(styles), "zerobased");
+    change(join(directory, "main.go"), "func main()", "var raftStressState int\n$&");
     const { text, exitCode } = await run(directory, plan("wait:10"));
     expect(text).toMatch(/not checking Raft's invariants, .* do not compile .* raftStressState/);
     expect(exitCode, text).toBe(0);
   });
-
-  it.runIf(has("linux", "go", "cc"))(
-    "has no data race because it is observed",
-    { tags: "nightly" },
-    async () => {
-      const { text, exitCode } = await run(styleOf("atomics"), [...plan("load:20 wait:500"), "-r"]);
-      expect(text).toContain("checking 13 invariants");
-      expect(exitCode, text).toBe(0);
-    },
-  );
-
-  it.runIf(has("linux", "go", "cc"))(
-    "keeps a data race on its state",
-    { tags: "nightly" },
-    async () => {
-      const args = [...plan("load:20 wait:500"), "-r"];
-      const { text } = await run(faultyServer(), args, { FAULT: "races-on-role" });
-      expect(text).toMatch(/data race.*becomeLeader/i);
-    },
-  );
 });

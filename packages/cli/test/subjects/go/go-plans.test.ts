@@ -1,19 +1,15 @@
-// Part X for Go labs, through the command.
+// Part X for Go labs.
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { includesTier, repetition } from "../../../../../scripts/tiers.mjs";
+import { sample } from "../../../../../scripts/test-parameters.mjs";
 import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import {
-  change,
-  labWithPlanFaults,
-  type PlanFault,
-  planFaults,
-} from "../../support/plan-faults.ts";
+import { openedPackage } from "../../support/opened-package.ts";
+import { change, labWithPlanFaults, planFaults } from "../../support/plan-faults.ts";
 
 const example = fileURLToPath(new URL("../../../../../examples/go-lab", import.meta.url));
 const run = (args: readonly string[], env = {}, cwd = newDirectory()) =>
@@ -40,16 +36,14 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
   });
 
   const search = (test: string) => ["--go", lab, `Test${test}2X`, "-n", "200", "-x"];
-  const isCheap = ({ name }: PlanFault) => name === "half-is-a-majority";
-  const shrunk = repetition({ usual: planFaults.filter(isCheap), nightly: planFaults });
-  const found = includesTier("nightly") ? planFaults : planFaults.filter(isCheap);
+  const opened = openedPackage(labWithPlanFaults);
 
-  it.each(found)("$name is found", async ({ name, test, cause }) => {
-    const { stdout } = await run([...search(test), "--explain-budget", "0"], { BUG: name });
-    expect(stdout).toMatch(cause);
+  it.each(planFaults)("$name is found", async ({ name, test, cause }) => {
+    const { text } = await opened.search(name, { test: `Test${test}2X` }, 200);
+    expect(text).toMatch(cause);
   });
 
-  it.each(shrunk)("$name is shrunk", async ({ name, test, cause }) => {
+  it.each(sample(planFaults, 1))("$name is shrunk", async ({ name, test, cause }) => {
     const args = [...search(test), "--explain-budget", "1h", "--stats"];
     const { stdout } = await run(args, { BUG: name });
     expect(stdout).toMatch(cause);
@@ -70,15 +64,14 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
     expect(readFileSync(join(cwd, log), "utf8")).toContain(plan);
     const replayed = await execute(["replay", log], { env, cwd });
     expect(replayed.stdout + replayed.stderr).toContain("The same run as in the log");
-    expect((await run(args)).exitCode).toBe(0);
+    expect((await opened.run("", { test: "TestEqualHalves2X", plan })).outcome).toBe("pass");
   });
 
   it("stops the goroutines of a crashed Raft that ignores Kill", async () => {
     const eventsAfter = async (restarts: number) => {
       const plan = `servers:3 ${"restart:all ".repeat(restarts)}wait:10000`;
-      const args = ["--go", lab, "TestClusterCrashes2X", "--plan", plan, "-n", "1", "--json", "-"];
-      const { stdout } = await run(args, { BUG: "no-kill" });
-      return (runLines(stdout)[0] as unknown as { events: number }).events;
+      const { result } = await opened.run("no-kill", { test: "TestClusterCrashes2X", plan });
+      return result.events!;
     };
     expect(await eventsAfter(10)).toBeLessThan(1.3 * (await eventsAfter(0)));
   });
@@ -103,9 +96,7 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
 });
 
 describe.runIf(has("go"))("other labs", () => {
-  it("get no false alarm for what their own tester accepts, also as WebAssembly", {
-    tags: "nightly",
-  }, async () => {
+  it("get no false alarm for what their own tester accepts, also as WebAssembly", async () => {
     const lab = exampleWith([
       // As in the course, the reply goes to a channel in the request.
       ["labrpc/labrpc.go", "args   []byte\n", "args   []byte\n\treplies chan []byte\n"],
@@ -204,7 +195,7 @@ describe.runIf(has("go"))("other labs", () => {
     expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(17).fill("pass"));
   });
 
-  it("keep their own tests if part X does not compile for them", { tags: "nightly" }, async () => {
+  it("keep their own tests if part X does not compile for them", async () => {
     const lab = exampleWith([["raft/persister.go", "Copy()", "Copy(why string)"]]);
     const tester = join(lab, "cluster_test.go");
     writeFileSync(tester, readFileSync(tester, "utf8").replaceAll(".Copy()", '.Copy("")'));

@@ -1,15 +1,15 @@
-// Raft's invariants in real servers, through the command. go/test/libraries.test.ts has the rules.
-import { cpSync, readFileSync } from "node:fs";
+// Raft's invariants in real servers. go/test/libraries.test.ts has the rules.
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import { beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { newDirectory } from "../../support/command.ts";
+import { exampleWithFaults } from "../../support/hashicorp-servers.ts";
 import { execute } from "../../support/in-process.ts";
+import { type OpenedPackage, openedPackage } from "../../support/opened-package.ts";
 import { change } from "../../support/plan-faults.ts";
-
-const pathOf = (path: string) => fileURLToPath(new URL(`../../../../../${path}`, import.meta.url));
+import { fileOf } from "../../support/rafts.ts";
 
 /** Runs one plan. Returns the text without its line breaks, and the JSON of the run and summary. */
 async function run(folder: string, plan: string, FAULT = "", ...more: string[]) {
@@ -27,12 +27,10 @@ async function run(folder: string, plan: string, FAULT = "", ...more: string[]) 
 }
 
 /** Checks each fault by the messages that reach a follower, which the fixtures print. */
-async function expectFaultyDeliveries(folder: string, type: string) {
+async function expectFaultyDeliveries({ runSteps }: OpenedPackage, type: string) {
   async function deliveriesWith(fault: string, ms: number) {
-    const logs = newDirectory();
     const plan = `${fault}:${type}:L:F:${ms} load:100 wait:1500 quiet`;
-    await run(folder, plan, "traces-messages", "--archive", "-o", logs);
-    const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
+    const { log } = await runSteps(plan, "traces-messages");
     const [, during] = /, wait:1500\n(.*?)=== PLAN/s.exec(log)!;
     const all = [...during!.matchAll(/delivered (\w+)\/(\d+) (\d+)/g)].map(([, to, sent, at]) => ({
       to,
@@ -58,35 +56,20 @@ async function expectFaultyDeliveries(folder: string, type: string) {
   expect((await deliveriesWith("reorder", 300)).overtaken).toBeGreaterThan(0);
 }
 
+function expectAllChecks({ outcome, text, run }: Awaited<ReturnType<OpenedPackage["run"]>>) {
+  expect(outcome, text).toBe("pass");
+  expect(run.hooks!.whyIncomplete).toBeUndefined();
+  expect(run.checkCounts!.filter((count) => count > 0).length).toBeGreaterThanOrEqual(10);
+}
+
 const noDelete = "deleted keys (define Delete)";
 
 describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
   let folder: string;
   beforeAll(() => {
-    folder = newDirectory();
-    cpSync(pathOf("examples/hashicorp-raft"), folder, { recursive: true });
-    cpSync(
-      pathOf("packages/go/test/fixtures/faulty-stores/stores.go.txt"),
-      join(folder, "stores.go"),
-    );
-    cpSync(
-      pathOf("packages/go/test/fixtures/faulty-stores/transport.go.txt"),
-      join(folder, "transport.go"),
-    );
-    change(
-      join(folder, "main.go"),
-      "snapshots, transport)",
-      "snapshots, tracedTransport{transport})",
-    );
-    const stores = "&faultyStore{logs}, &faultyStore{logs}";
-    change(
-      join(folder, "main.go"),
-      "node, err := raft.NewRaft(config, s, logs, logs",
-      `startBefore(config, s, logs, id); node, err := raft.NewRaft(config, s, ${stores}`,
-    );
-    const learner = 'AddNonvoter(id, learnerAddress(r.PathValue("id"), address)';
-    change(join(folder, "main.go"), "AddNonvoter(id, address", learner);
+    folder = exampleWithFaults();
   });
+  const server = openedPackage(exampleWithFaults);
 
   it("passes with correct stores, and says what the run covered", async () => {
     const plan = "write:L:40 wait:500 do:snapshot:L wait:500 add wait:1000";
@@ -100,33 +83,28 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
   });
 
   it("delivers messages late, twice and out of order", () =>
-    expectFaultyDeliveries(folder, "AppendEntries"));
+    expectFaultyDeliveries(server, "AppendEntries"));
 
-  it("names a store that loses a vote, although no client notices", async () => {
-    const { text, cause } = await run(folder, "kill:all", "no-vote");
+  it("names a store that loses a vote, and ends the run soon and at the same point", async () => {
+    const [logs, plan] = [newDirectory(), "kill:all start:all wait:20000 isolate:L"];
+    const { text, cause } = await run(folder, plan, "no-vote", "-o", logs, "--check-determinism");
     expect(cause).toBe(
       "Stable Storage is violated by the StableStore *main.faultyStore (lost vote)",
     );
     expect(text).toMatch(/S\d restarted in term \d with no vote: it had voted for S\d/);
     expect(text).toMatch(/store: \S+stores\.go:15/);
-    expect(text).not.toContain("also fails");
+    expect(text).not.toMatch(/also fails|another run/);
     expect(text).toMatch(/restarted in term \d with no vote main\.go:\d+/);
-  });
-
-  it("ends a run soon after its violation, and at the same point each time", async () => {
-    const [logs, plan] = [newDirectory(), "kill:all start:all wait:20000 isolate:L"];
-    const { text } = await run(folder, plan, "no-vote", "-o", logs, "--check-determinism");
     const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
-    expect(Number(/([\d.]+) an invariant is violated, which decides/.exec(log)![1])).toBeLessThan(
-      2,
-    );
-    expect(text).not.toContain("another run");
+    const [, seconds] = /([\d.]+) an invariant is violated, which decides/.exec(log)!;
+    expect(Number(seconds)).toBeLessThan(2);
   });
 
   it("checks a node that a process starts again, but not two at once", async () => {
-    const again = await run(folder, "kill:F", "starts-twice");
-    expect(again.text).toMatch(/\d\d invariants checked(?!,)/);
-    expect(again.summary.covered.limits).toEqual([noDelete]);
+    const again = await server.runSteps("kill:F", "starts-twice");
+    expectAllChecks(again);
+    const limits = again.facts.filter(({ kind }) => kind === "notCovered");
+    expect(limits).toMatchObject([{ text: noDelete }]);
     const { text } = await run(folder, "kill:F", "two-groups", "--strict");
     expect(text).toMatch(/Not checked: .*a process starts more than one Raft node/);
     expect(text).toContain("--strict does not allow: checks that were off");
@@ -143,25 +121,10 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(skipped.cause).toBe("two states differ at one position");
   });
 
-  it("fails a learner that only its promotion would let catch up", {
-    tags: "nightly",
-  }, async () => {
-    const { text } = await run(folder, "addLearner wait:500", "stuck-learner");
+  it("fails a learner that only its promotion would let catch up", async () => {
+    const { text } = await server.runSteps("addLearner wait:500", "stuck-learner");
     expect(text).toMatch(/a server stays behind after the faults.* S3 /);
-    expect((await run(folder, "addLearner wait:500")).cause).toBeUndefined();
-  });
-
-  it("finds the leader through the hooks if the test file has no Leads", {
-    tags: "nightly",
-  }, async () => {
-    change(join(folder, "cluster_test.go"), ") Leads(", ") leads(");
-    change(join(folder, "cluster_test.go"), ") Transfer(", ") transfer(");
-    const logs = newDirectory();
-    await run(folder, "isolate:L successor heal", "", "--archive", "-o", logs);
-    const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
-    const [, during, leader] = /, successor\n(.*?)=== PLAN S(\d) leads/s.exec(log)!;
-    expect(during).not.toContain("< write");
-    expect(log).toMatch(new RegExp(`S${leader} \\| .*election won: term=[3-9]`));
+    expect((await server.runSteps("addLearner wait:500")).outcome).toBe("pass");
   });
 });
 
@@ -170,13 +133,12 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
   // This also covers a library that is not in the module cache.
   beforeAll(async () => {
     folder = newDirectory();
-    cpSync(pathOf("packages/go/test/fixtures/etcd-raft"), folder, { recursive: true });
+    cpSync(fileOf("packages/go/test/fixtures/etcd-raft"), folder, { recursive: true });
     await execa("go", ["mod", "vendor"], { cwd: folder });
   });
+  const server = openedPackage(() => folder);
 
-  it("passes a joint change and restarts, and names the checks that are off", {
-    tags: "nightly",
-  }, async () => {
+  it("passes a joint change and restarts, and names the checks that are off", async () => {
     const logs = newDirectory();
     const { text } = await run(folder, "add wait:1000 kill:all", "", "--archive", "-o", logs);
     const question = ["logs", join(logs, "TestClusterWeather_0.log"), "--operation", "Put"];
@@ -188,30 +150,29 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
   });
 
   it("checks a node that a process stops and starts again", async () => {
-    const { text } = await run(folder, "kill:F", "starts-twice");
-    expect(text).toMatch(/\d\d invariants checked(?!,)/);
-    expect(text).not.toContain("more than one Raft node");
+    expectAllChecks(await server.runSteps("kill:F", "starts-twice"));
   });
 
   it("passes with lost, late and duplicated messages, and counts them", async () => {
     const plan =
       "load:20 duplicate:all:all:all:700 reorder:AppendEntries:L:F:50 delay:Heartbeat:L:G:30 " +
       "drop:AppendEntriesReply:G:L:50 wait:500 isolate:L successor wait:500 heal";
-    const { summary } = await run(folder, plan, "", "--check-determinism", "--stats");
-    expect(summary.passed).toBe(1);
+    const { outcome, text, run } = await server.runSteps(plan);
+    expect(outcome, text).toBe("pass");
     for (const verb of ["duplicate", "reorder", "delay", "drop"])
-      expect(summary.covered.faults[verb], verb).toBeGreaterThan(3);
+      expect(run.faultCounts![verb], verb).toBeGreaterThan(3);
+    const { traceHash, outputHash } = run;
+    expect((await server.runSteps(plan)).run).toMatchObject({ traceHash, outputHash });
   });
 
-  it("delivers messages late, twice and out of order", { tags: "nightly" }, () =>
-    expectFaultyDeliveries(folder, "Heartbeat"),
-  );
+  it("delivers messages late, twice and out of order", () =>
+    expectFaultyDeliveries(server, "Heartbeat"));
 
-  it("loses its leader only if the dropped type of message matters", {
-    tags: "nightly",
-  }, async () => {
-    const electionsWith = async (type: string) =>
-      (await run(folder, `drop:${type}:L:all:100 wait:2000`)).summary.covered.counts.elections;
+  it("loses its leader only if the dropped type of message matters", async () => {
+    const electionsWith = async (type: string) => {
+      const { run } = await server.runSteps(`drop:${type}:L:all:100 wait:2000`);
+      return run.covered!.find(({ event }) => event === "elections")!.count;
+    };
     expect(await electionsWith("Heartbeat")).toBeGreaterThan(await electionsWith("RequestVote"));
   });
 
@@ -222,14 +183,11 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
     expect(text).not.toContain("/proc/self");
   });
 
-  it("goes on without invariants if the hooks do not fit, and says why", {
-    tags: "nightly",
-  }, async () => {
-    change(
-      join(folder, "vendor/go.etcd.io/raft/v3/rawnode.go"),
-      "newRaft(config)",
-      "(newRaft)(config)",
-    );
+  it("goes on without invariants if the hooks do not fit, and says why", async () => {
+    const file = join(folder, "vendor/go.etcd.io/raft/v3/rawnode.go");
+    const original = readFileSync(file);
+    onTestFinished(() => writeFileSync(file, original));
+    change(file, "newRaft(config)", "(newRaft)(config)");
     const { text, summary } = await run(folder, "kill:L");
     expect(text).toMatch(
       /Not checked: .*Raft's invariants .* do not fit this copy of etcd-io\/raft v3\.6\.0/,

@@ -1,12 +1,10 @@
 // Forces snapshots in an application of hashicorp/raft that would never take one in a test.
-import { cpSync } from "node:fs";
-import { join } from "node:path";
-import { beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { atNight } from "../../../../../scripts/tiers.mjs";
 import { newDirectory } from "../../support/command.ts";
+import { serverWithStateMachine } from "../../support/hashicorp-servers.ts";
 import { execute } from "../../support/in-process.ts";
-import { fileOf } from "../../support/rafts.ts";
+import { openedPackage } from "../../support/opened-package.ts";
 
 /** Only F has the last write when L is killed, so it is the one to lead and to answer reads. */
 const install =
@@ -15,17 +13,11 @@ const install =
 const restart = "write:L:8 wait:500 snapshot:all:2 write:L:2 wait:1000 kill:all";
 
 describe.runIf(has("linux", "go"))("forced snapshots", () => {
-  let cwd: string;
-  beforeAll(() => {
-    cwd = newDirectory();
-    for (const name of ["go.mod", "go.sum"])
-      cpSync(fileOf(`examples/hashicorp-raft/${name}`), join(cwd, name));
-    for (const name of ["main.go", "cluster_test.go"])
-      cpSync(fileOf(`packages/go/test/fixtures/faulty-fsm/${name}.txt`), join(cwd, name));
-  });
+  const directory = () => serverWithStateMachine("faulty-fsm");
+  const { runSteps } = openedPackage(directory);
 
   async function command(FAULT: string, args: readonly string[]) {
-    const { stdout, stderr } = await execute([...args], { cwd, env: { FAULT } });
+    const { stdout, stderr } = await execute([...args], { cwd: directory(), env: { FAULT } });
     return `${stderr} ${stdout}`.replaceAll(/\s+/g, " ");
   }
 
@@ -50,31 +42,42 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
     );
   });
 
-  it.each([
-    ["shares-map", restart],
-    ...atNight<[string, string]>(["keeps-old", install], ["omits-field", restart]),
-  ])("find the bug %s", async (fault, steps) => {
-    const report = await run(fault, steps);
+  it("lead to the Restore of a snapshot that shares a map", async () => {
+    const report = await run("shares-map", restart);
     expect(report).toMatch(/next: \S+ logs \S+ --code '?\d+@main\.go:65\b.* 0 passed, 1 failed/);
+  });
+
+  it.each([
+    ["keeps-old", install],
+    ["omits-field", restart],
+  ])("find the bug %s", async (fault, steps) => {
+    expect((await runSteps(steps, fault)).text).toMatch(/restored a snapshot .*main\.go:65\b/);
   });
 
   it.each([
     ["fails", 'which returned the error "unknown format"'],
     ["hangs", "which never returned"],
-  ])("name a Restore that %s, and no bug of the library", async (fault, text) => {
-    const report = await run(fault, install.replace(/ heal.*/, ""));
-    expect(report).toContain(text);
-    expect(report).not.toContain("known bug");
+  ])("name a Restore that %s, and no bug of the library", async (fault, words) => {
+    const { text, failure } = await runSteps(install.replace(/ heal.*/, ""), fault);
+    expect(text).toContain(words);
+    expect(failure!.knownBug).toBeUndefined();
   });
 
   it.each([
-    ["batches", restart, /3 restores from snapshots.* snapshot 3/],
-    ...atNight<[string, string, RegExp]>(["restores-itself", install, /1 restore from a/]),
+    ["batches", restart, 3],
+    ["restores-itself", install, 1],
+  ])("pass the correct variant %s, and count its restores", async (variant, steps, count) => {
+    const { outcome, text, run } = await runSteps(steps, variant);
+    expect(outcome, text).toBe("pass");
+    expect(run.covered).toContainEqual(expect.objectContaining({ event: "restores", count }));
+  });
+
+  it.each([
     ["refuses", restart, /not supported\).* No passing run restored a snapshot/],
     ["own-discarding-store", restart, /discards snapshots\).* No passing run restored/],
     ["discards", "wait:1", /the SnapshotStore discards snapshots/],
     ["turned-off", "wait:1", /ForceSnapshots returns false/],
-  ])("pass the correct variant %s", async (variant, steps, summary) => {
+  ])("pass the correct variant %s, and say why it has none", async (variant, steps, summary) => {
     const report = await run(variant, steps);
     expect(report).toContain("1 passed, 0 failed");
     expect(report).toMatch(summary);
@@ -92,5 +95,12 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
 
   it("are refused for servers that have disabled them", async () => {
     expect(await run("never", restart)).toContain("--plan: the step snapshot needs");
+  });
+
+  it("need no method Leads, because the hooks show the leader", async () => {
+    const { log } = await runSteps("isolate:L successor heal");
+    const [, during, leader] = /, successor\n(.*?)=== PLAN S(\d) leads/s.exec(log)!;
+    expect(during).not.toContain("< write");
+    expect(log).toMatch(new RegExp(`S${leader} \\| .*election won: term=[3-9]`));
   });
 });

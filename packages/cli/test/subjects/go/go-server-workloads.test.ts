@@ -1,10 +1,11 @@
-// The user's workloads and assertions in real servers, through the command.
+// The user's workloads and assertions in real servers.
 import { appendFileSync, cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
+import { openedPackage } from "../../support/opened-package.ts";
 import { change } from "../../support/plan-faults.ts";
 import { fileOf } from "../../support/rafts.ts";
 
@@ -37,6 +38,8 @@ describe.runIf(has("linux", "go"))("a test file", () => {
   const plan = (steps: string) => ["TestClusterWeather", "--plan", `cluster:3 ${steps}`];
 
   describe("with workloads", () => {
+    const { runSteps } = openedPackage(() => directory);
+
     it("has them in generated plans, logs and the summary, and its runs repeat", async () => {
       const args = ["TestClusterPartitions", "--check-determinism", "--archive", "--stats"];
       const { text, stderr, exitCode, summary, cwd } = await run("", args);
@@ -64,8 +67,8 @@ describe.runIf(has("linux", "go"))("a test file", () => {
       expect(text).toMatch(/The workload names completed no operation during a fault/);
     });
 
-    it("fails at the line of a check, and has its plan shrunk", { tags: "nightly" }, async () => {
-      const steps = "reset:L:F workload:idle:50 invoke:names:L:4 wait:100 kill:all";
+    it("fails at the line of a check, and has its plan shrunk", async () => {
+      const steps = "workload:idle:50 invoke:names:L:2 wait:100 kill:all";
       const { text, exitCode, cwd } = await run("forgets-names", [
         ...plan(steps),
         ...["--explain-budget", "1h", "--stats"],
@@ -80,29 +83,25 @@ describe.runIf(has("linux", "go"))("a test file", () => {
     });
 
     it("is checked under each leader", async () => {
-      const { text } = await run(
-        "no-names-on-S2",
-        plan("transfer:L:0 wait:500 invoke:names:all:2"),
-      );
+      const { text } = await runSteps("transfer:L:0 wait:500 invoke:names:all:2", "no-names-on-S2");
       expect(text).toMatch(/has vanished.* asked for a transfer to S2/);
     });
 
     it("is checked once if its check cannot be repeated, and says so", async () => {
-      const { text, exitCode } = await run("drains", plan("invoke:names:L:2"));
-      expect(text).toMatch(/Not covered: .*the workload names under other leaders/);
-      expect(exitCode).toBe(0);
+      const { facts, outcome } = await runSteps("invoke:names:L:2", "drains");
+      const text = expect.stringContaining("the workload names under other leaders");
+      expect(facts).toContainEqual({ kind: "notCovered", text });
+      expect(outcome).toBe("pass");
     });
 
     it("fails if a workload completes nothing after the faults", async () => {
-      const { text } = await run("gives-up", plan("wait:10000 invoke:idle:L:1"));
+      const { text } = await runSteps("wait:10000 invoke:idle:L:1", "gives-up");
       expect(text).toContain("the workload idle completes no operation after the faults: error 17");
     });
 
     it("fails at the line of a call that never returns", async () => {
-      const { text } = await run(
-        "hangs",
-        plan("wait:10000 invoke:names:L:1 wait:2000 invoke:idle:L:1"),
-      );
+      const steps = "wait:10000 invoke:names:L:1 wait:2000 invoke:idle:L:1";
+      const { text } = await runSteps(steps, "hangs");
       expect(text).toContain("Invoke of the workload idle does not return");
       expect(text).toMatch(/waits: \S*workloads_test\.go:\d+ <-make\(chan bool\)/);
     });
@@ -115,11 +114,6 @@ describe.runIf(has("linux", "go"))("a test file", () => {
     ])("is refused by the trial for the mistake %s", async (fault, message) => {
       const { stderr, exitCode } = await run(fault, ["TestClusterKills"]);
       expect([exitCode, stderr]).toEqual([3, expect.stringMatching(message)]);
-    });
-
-    it("has a plan rejected that names another one", async () => {
-      const { stderr } = await run("", plan("invoke:nam:L:1"));
-      expect(stderr).toContain("'nam' must be one of the workloads: idle, names");
     });
   });
 
@@ -137,11 +131,9 @@ describe.runIf(has("linux", "go"))("a test file", () => {
       expect((await run("asserts", [...restart, "--assertions", "off"])).exitCode).toBe(0);
     });
 
-    it("passes if that one is accepted, which hides no other failure", {
-      tags: "nightly",
-    }, async () => {
+    it("passes if that one is accepted, which hides no other failure", async () => {
       // A command that repeats one run or one plan shows even accepted failures.
-      const kills = ["TestClusterKills", "-n", "2"];
+      const kills = ["TestClusterKills", "-n", "2", "--bail", "--explain-budget", "0"];
       const { cwd } = await run("asserts", kills);
       const accepted = await execute(["accept", "logs", "--reason", "known"], { cwd });
       expect(accepted.stdout, accepted.stderr).toContain("has 1 accepted failure");

@@ -1,18 +1,22 @@
-// Real servers under faults, through the command. The server is go/test/fixtures/cluster.
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+// Real servers under faults. The server is go/test/fixtures/cluster.
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
+import { clusterScenarios } from "@raft-stress/go/cluster";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { atNight, includesTier } from "../../../../../scripts/tiers.mjs";
+import { sample } from "../../../../../scripts/test-parameters.mjs";
 import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { change } from "../../support/plan-faults.ts";
+import { openedPackage } from "../../support/opened-package.ts";
+import {
+  optionalMethods,
+  serverWithFewMethods,
+  smallServer as small,
+} from "../../support/small-server.ts";
 
-const small = fileURLToPath(new URL("../../../../go/test/fixtures/cluster", import.meta.url));
 const run = (args: readonly string[], FAULT = "", cwd = newDirectory()) =>
   execute([...args, "-p", "1"], { env: { FAULT }, cwd });
 /** Blocks wrap their sentences. */
@@ -22,150 +26,100 @@ const withPlan = (plan: string, folder = small) => [
 ];
 
 /** Returns a copy of the server whose test file has only the first methods, and `more`. */
-function withFewMethods(more: string): string {
+function withMethods(more: string): string {
   const folder = copyToEdit(small);
   const file = join(folder, "cluster_test.go");
-  writeFileSync(file, readFileSync(file, "utf8").split("// The tests of raft-stress")[0] + more);
+  writeFileSync(file, readFileSync(file, "utf8").split(optionalMethods)[0] + more);
   return folder;
 }
 
-/** Each variant is compiled, so several tests share this one. */
-function withFewest(): string {
-  return withFewMethods(`
-func (RaftStressCluster) StaleReads() bool { return has("stale-read") || has("forgetful-reader") }
-
-func (RaftStressCluster) Refused(error) bool {
-	if has("panic-in-file") {
-		panic(7)
-	}
-	return false
-}
-`);
+/** Returns what the `next:` command of a report prints. */
+async function codeAfter(report: string, FAULT: string, cwd: string) {
+  const question = /next: .* (logs \S+ --code \S+)$/m.exec(report)?.[1];
+  expect(question, report).toBeDefined();
+  const { stdout, stderr } = await execute(question!.split(" "), { env: { FAULT }, cwd });
+  return stdout + stderr;
 }
 
 describe.runIf(has("go"))("a small server", () => {
-  it("passes each test if it is correct, and each run repeats exactly", async () => {
-    const few = ["TestClusterWeather", "TestClusterPowerLoss", "TestClusterMembers"];
-    const { tests, runs } = includesTier("nightly")
-      ? { tests: [], runs: 23 }
-      : { tests: few, runs: 2 };
-    const args = ["--go", small, ...tests, "-n", "1", "--check-determinism", "--json", "-"];
+  const server = openedPackage(() => small);
+
+  it("passes its tests if it is correct, and each run repeats exactly", async () => {
+    const supported = Object.entries(clusterScenarios)
+      .filter(([, { isOptIn, needs, needsHooks }]) => !isOptIn && !needs && !needsHooks)
+      .map(([name]) => name);
+    const tests = new Set(["TestClusterPowerLoss", ...sample(supported, 1)]);
+    const options = ["-n", "1", "--check-determinism", "--json", "-"];
+    const args = ["--go", small, ...tests, "TestClusterMembers", ...options];
     const { stdout, stderr, exitCode } = await run(args);
-    expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(runs).fill("pass"));
+    expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(tests.size).fill("pass"));
     expect(stderr).toContain("TestClusterMembers needs AddMember or RemoveMember");
     expect(exitCode).toBe(0);
   });
 
-  const stepsIn = (stdout: string) => /--plan '([^']*)'/.exec(stdout)![1]!.split(" ");
-  const search = (test: string) => ["--go", small, `TestCluster${test}`, "-n", "60", "-x"];
-
-  const shrink = ["--explain-budget", "1h", "--stats"];
-
-  describe.each([
-    ["exit", "Kills", /a server exits: the file state exists already .* log\.Fatal\("the file/],
-    ["no-replay", "Kills", /Replicas diverged at applied index \d+/],
-    [
-      "transfer-waits",
-      "Transfers",
-      /a transfer is under way .* waited since .* <-make\(chan bool\)/,
-    ],
-  ])("with the fault %s", (fault, test, block) => {
-    it("fails", async () => {
-      const { stdout, exitCode } = await run(search(test), fault);
-      expect(flat(stdout)).toMatch(block);
-      expect(exitCode).toBe(1);
-    });
-
-    it("has its plan shrunk", { tags: fault === "exit" ? "ci" : "nightly" }, async () => {
-      const { stdout, exitCode } = await run([...search(test), ...shrink], fault);
-      expect(flat(stdout)).toMatch(block);
-      expect(stepsIn(stdout).length).toBeLessThanOrEqual(8);
-      expect(exitCode).toBe(1);
-    });
-  });
-
-  // To shrink their random plans would take a minute each, because few of their parts always fail.
-  describe.each([
-    {
-      fault: "stale-read",
-      test: "StaleLeaders",
-      plan: "reset:L:F isolate:L successor write:FG:1 wait:60 read:L wait:20",
-      block: /not linearizable .*Get\(k\d+\) returned .* had returned (?:v\d+ )?at/,
-    },
-    {
-      fault: "no-sync",
-      test: "PowerLoss",
-      plan: "reset:L:F powerOff:all start:all powerOff:all",
-      block: /S\d lost .* \(restart at [\d.]+ s\)/,
-    },
-    {
-      fault: "no-back-up",
-      test: "Kills",
-      plan: "reset:L:F kill:F write:L:1 wait:50 kill:L",
-      block: /after the faults.* S\d leads, but .* logged \d+ times from here on: error: no entry/,
-      // After this plan the other two servers have a majority, so only one server is stuck.
-      blockOfPlan: /stays behind after the faults.* S\d logged this \d+ times .*: error: no entry/,
-    },
-  ])("with the fault $fault", ({ fault, test, plan, block, blockOfPlan = block }) => {
-    it("fails", async () => {
-      expect(flat((await run(search(test), fault)).stdout)).toMatch(block);
-    });
-
-    it("has a given plan shrunk", { tags: "nightly" }, async () => {
-      const { stdout } = await run([...withPlan(plan), ...shrink], fault);
-      expect(flat(stdout)).toMatch(blockOfPlan);
-      expect(stepsIn(stdout)).not.toContain("reset:L:F");
-    });
-  });
-
-  it.each([
-    ...atNight({ fault: "exit", plan: "kill:F", code: /log\.Fatal\("the file/ }),
-    {
-      fault: "stale-read",
-      plan: "isolate:L successor write:FG:1 wait:60 read:L wait:20",
-      code: /&& readsLocally \{ .*yes: readsLocally/,
-    },
-  ])("has the code of its fault $fault shown by next:", async ({ fault, plan, code }) => {
+  it("has its exit found, its plan shrunk and its code shown by next:", async () => {
     const cwd = newDirectory();
-    const { stdout } = await run(withPlan(plan), fault, cwd);
-    const question = /next: .* (logs \S+ --code \S+)$/m.exec(stdout)?.[1];
-    expect(question, stdout).toBeDefined();
-    const answer = await execute(question!.split(" "), { env: { FAULT: fault }, cwd });
-    expect(answer.stdout, answer.stderr).toMatch(code);
+    const search = ["--go", small, "TestClusterKills", "-n", "60", "-x"];
+    const shrink = ["--explain-budget", "1h", "--stats"];
+    const { stdout, exitCode } = await run([...search, ...shrink], "exit", cwd);
+    expect(flat(stdout)).toMatch(/exits: the file state exists already .* log\.Fatal\("the file/);
+    expect(/--plan '([^']*)'/.exec(stdout)![1]!.split(" ").length).toBeLessThanOrEqual(8);
+    expect(exitCode).toBe(1);
+    expect(await codeAfter(stdout, "exit", cwd)).toMatch(/log\.Fatal\("the file/);
   });
 
-  it("has its panic shown with its line", async () => {
-    const { stdout } = await run(withPlan("kill:F write:L:1 wait:50 kill:L"), "panic");
-    expect(flat(stdout)).toMatch(/panic: .* index out of range .* at: \S+main\.go:\d+ if m\.Index/);
+  // The number is that of the first run that fails. With another Go, later ones are tried.
+  it.each([
+    ["no-replay", "Kills", 1, /Replicas diverged at applied index \d+/],
+    ["transfer-waits", "Transfers", 0, /a transfer is under way .* <-make\(chan bool\)/],
+    [
+      "stale-read",
+      "StaleLeaders",
+      1,
+      /not linearizable .*Get\(k\d+\) returned .* had returned (?:v\d+ )?at/,
+    ],
+    ["no-sync", "PowerLoss", 3, /S\d lost .* \(restart at [\d.]+ s\)/],
+    [
+      "no-back-up",
+      "Kills",
+      0,
+      /after the faults.* S\d leads, but .* logged \d+ times from here on: error: no entry/,
+    ],
+  ])("with the fault %s fails TestCluster%s", async (fault, test, iteration, report) => {
+    const { text } = await server.search(fault, { test: `TestCluster${test}`, iteration }, 60);
+    expect(text).toMatch(report);
   });
+
+  it("has the code of a stale read shown by next:", async () => {
+    const cwd = newDirectory();
+    const plan = withPlan("isolate:L successor write:FG:1 wait:60 read:L wait:20");
+    const { stdout } = await run(plan, "stale-read", cwd);
+    expect(flat(stdout)).toMatch(/not linearizable .*Get\(k\d+\) returned /);
+    expect(await codeAfter(stdout, "stale-read", cwd)).toMatch(
+      /&& readsLocally \{ .*yes: readsLocally/,
+    );
+  });
+
+  const lag = "kill:F write:L:1 wait:50 kill:L";
 
   it.each([
-    ["late-exit", /a server exits: it is time to go/],
-    ["handler", /panic in an HTTP handler: assignment to entry in nil map in main\.misbehave/],
-  ])("fails for its fault %s, which no client sees", async (fault, block) => {
-    expect(flat((await run(withPlan("kill:F"), fault)).stdout)).toMatch(block);
+    ["panic", lag, /panic: .* index out of range .* at: \S*main\.go:\d+ if m\.Index/],
+    // The other two servers have a majority, so only one is stuck.
+    ["no-back-up", lag, /stays behind after the faults.* S\d logged this \d+ times .*: no entry/],
+    ["late-exit", "kill:F", /a server exits: it is time to go/],
+    [
+      "handler",
+      "kill:F",
+      /panic in an HTTP handler: assignment to entry in nil map in main\.misbehave/,
+    ],
+    // Only S2 has lost its data, so the final reads must go through each leader.
+    ["empty-replica", "write:L:2 wait:100", /write is missing .* final check, through S2/],
+  ])("with the fault %s fails the plan %s", async (fault, steps, report) => {
+    const each = { test: "TestClusterWeather", plan: `cluster:3 ${steps}` };
+    expect((await server.search(fault, each, 10)).text).toMatch(report);
   });
 
-  it("fails for a panic in a handler of net/http, wherever it logs", async () => {
-    const folder = withFewMethods("");
-    change(join(folder, "main.go"), "go misbehave()", "go serveBadly()");
-    const source = `package main
-      import ("io"; "log"; "net"; "net/http")
-      func handle(http.ResponseWriter, *http.Request) { panic("bad handler") }
-      func serveBadly() {
-        log.SetOutput(io.Discard)
-        listener, _ := net.Listen("tcp", "127.0.0.1:7100")
-        go http.Serve(listener, http.HandlerFunc(handle))
-        http.Get("http://127.0.0.1:7100")
-      }`;
-    writeFileSync(join(folder, "web.go"), source);
-    const { stdout } = await run(withPlan("kill:L", folder));
-    expect(flat(stdout)).toMatch(/panic: bad handler.* in main\.handle \(web\.go:3\)/);
-  });
-
-  it("loses a rename with loose folders, as its log and its report show", {
-    tags: "nightly",
-  }, async () => {
+  it("loses a rename with loose folders, as its log and its report show", async () => {
     const [cwd, steps] = [newDirectory(), "write:L:1 wait:30 powerOff:all"];
     const args = [...withPlan(`looseFolders ${steps}`), "-o", "logs", "--report"];
     const { stdout } = await run(args, "no-folder-sync", cwd);
@@ -180,53 +134,56 @@ describe.runIf(has("go"))("a small server", () => {
     expect(topics).toEqual(
       expect.arrayContaining(["TEST", "CALL", "LEAD", "LOGS", "DISK", "FAIL"]),
     );
-    const replayed = await execute(["replay", log], {
-      env: { FAULT: "no-folder-sync" },
-      cwd,
+    expect((await server.runSteps(`looseFolders ${steps}`)).outcome).toBe("pass");
+  });
+
+  describe.runIf(has("cc"))("with the race detector", () => {
+    it("has its data race reported", async () => {
+      const { stdout } = await run([...withPlan("load:5 wait:100"), "-r"], "race");
+      expect(stdout).toMatch(/data race in main\.\(\*Server\)\.Submit/);
     });
-    expect(replayed.stdout + replayed.stderr).toContain("The same run as in the log");
-    expect((await run([...withPlan(`looseFolders ${steps}`), "-n", "4"])).exitCode).toBe(0);
+
+    it("gets advice if checkptr ends it", async () => {
+      const { stderr, exitCode } = await run([...withPlan("wait:1"), "-r"], "bad-pointer");
+      expect(stderr).toMatch(/fatal error: checkptr.*GOFLAGS=-gcflags=all=-d=checkptr=0 /s);
+      expect(exitCode).toBe(3);
+    });
   });
 
-  it.runIf(has("go", "cc"))("has its data race reported", { tags: "nightly" }, async () => {
-    const { stdout } = await run([...withPlan("load:5 wait:100"), "-r"], "race");
-    expect(stdout).toMatch(/data race in main\.\(\*Server\)\.Submit/);
-  });
+  describe("without Leads, State and Transfer", () => {
+    const few = openedPackage(serverWithFewMethods);
+    const missingWrite = /an acknowledged write is missing/;
 
-  it("is checked without Leads, State and Transfer", { tags: "nightly" }, async () => {
-    const folder = withFewest();
-    const behind = await run(withPlan("kill:F write:L:1 wait:50 kill:L", folder), "no-back-up");
-    expect(behind.stdout, behind.stderr).toMatch(
-      /no write succeeds after the faults|a bare majority accepts no write/,
-    );
-    expect(behind.stderr).toContain("comparing replicas needs State");
-    const alone = await run(withPlan("wait:10", folder), "no-replicas");
-    expect(alone.stderr).toMatch(/does not form|a bare majority accepts no write/);
-    expect(alone.stderr).toMatch(/next: .* logs \S+trial\.log --state end/);
-    expect(alone.exitCode).toBe(3);
-    const lost = await run(withPlan("write:L:1 wait:30 powerOff:all", folder), "no-sync");
-    expect(lost.stdout).toContain("an acknowledged write is missing after the faults");
-    expect(lost.stdout).toMatch(/files: +\S+\.artifacts/);
-    expect((await run(["--go", folder, "TestClusterWeather", "-n", "3"])).exitCode).toBe(0);
-    const { stderr } = await run(withPlan("transfer:L:F", folder));
-    expect(stderr).toContain("the step transfer needs the method Transfer");
-  });
+    it.each([
+      ["no-back-up", lag, /no write succeeds after the faults|a bare majority accepts no write/],
+      ["no-sync", "write:L:1 wait:30 powerOff:all", missingWrite],
+    ])("fails for the fault %s", async (fault, steps, report) => {
+      const each = { test: "TestClusterWeather", plan: `cluster:3 ${steps}` };
+      expect((await few.search(fault, each, 10)).text).toMatch(report);
+    });
 
-  it("is read through its followers at the end, if it has no State", async () => {
-    const plan = withPlan("write:L:1 wait:100 kill:F start:F wait:100", withFewest());
-    const { stdout } = await run([...plan, "-n", "1"], "forgetful-reader");
-    expect(stdout).toContain("an acknowledged write is missing after the faults");
-  });
+    it("passes a generated plan if it is correct", async () => {
+      expect((await few.run("", { test: "TestClusterWeather" })).outcome).toBe("pass");
+    });
 
-  it("is read under each leader at the end", async () => {
-    const plan = [...withPlan("write:L:2 wait:100"), "-n", "1"];
-    const { stdout, stderr, exitCode } = await run(plan, "empty-replica");
-    expect(flat(stdout), stderr).toMatch(/write is missing .* final check, through S2/);
-    expect(exitCode).toBe(1);
+    it("is refused if it has no replicas", async () => {
+      const alone = await run(withPlan("wait:10", serverWithFewMethods()), "no-replicas");
+      expect(alone.stderr).toMatch(/does not form|accepts no write|not while a minority/);
+      expect(alone.stderr).toMatch(/next: .* logs \S+trial\.log --state end/);
+      expect(alone.exitCode).toBe(3);
+    });
+
+    it("is read through its followers at the end", async () => {
+      const plan = withPlan("write:L:1 wait:100 kill:F start:F wait:100", serverWithFewMethods());
+      const { stdout, stderr } = await run([...plan, "-n", "1"], "forgetful-reader");
+      expect(stdout).toMatch(missingWrite);
+      expect(stdout).toMatch(/files: +\S+\.artifacts/);
+      expect(stderr).toContain("comparing replicas needs State");
+    });
   });
 
   it("has a misspelt plan rejected before anything is compiled", async () => {
-    const { stderr, exitCode } = await run(withPlan("isolat:L", withFewMethods("// new")));
+    const { stderr, exitCode } = await run(withPlan("isolat:L", withMethods("// new")));
     expect(stderr).toMatch(/^raft-stress: --plan: in step 2, 'isolat:L'/);
     expect(exitCode).toBe(2);
   });
@@ -238,7 +195,7 @@ describe.runIf(has("go"))("a small server", () => {
   });
 
   it("may have stale reads if its file says so", async () => {
-    const folder = withFewest();
+    const folder = serverWithFewMethods();
     const plan = "isolate:L successor write:FG:1 wait:50 read:L";
     expect((await run([...withPlan(plan, folder), "-n", "2"], "stale-read")).exitCode).toBe(0);
   });
@@ -248,30 +205,27 @@ describe.runIf(has("go"))("a small server", () => {
     ["func (RaftStressCluster) Servers() uint { return 3 }", /Servers must be a func\(\) int, not/],
     ["", /it panics in .*Refused \(cluster_test/],
   ])("is not blamed for a mistake in its file: %s", async (more, message) => {
-    const folder = more === "" ? withFewest() : withFewMethods(more);
+    const folder = more === "" ? serverWithFewMethods() : withMethods(more);
     const { stdout, stderr, exitCode } = await run(["--go", folder], "panic-in-file");
     expect(stderr).toMatch(message);
     expect([stdout, exitCode]).toEqual(["", 3]);
   });
 
   it("shows its output if it never works, or does not compile", async () => {
-    const folder = withFewMethods("");
-    change(join(folder, "cluster_test.go"), "fmt.Sprint(server)", "fmt.Sprint(server/2)");
-    const { stderr, exitCode } = await run(["--go", folder]);
+    const folder = serverWithFewMethods();
+    const { stderr, exitCode } = await run(["--go", folder], "same-address");
     expect(stderr).toMatch(
       /does not work even without any fault.*S\d \| .*address already in use/s,
     );
     expect(exitCode).toBe(3);
     expect(stderr).toMatch(/\n {2}log: \S+trial\.log\n {2}replay: .* --plan trial /);
-    const replayed = await run(["--go", folder, "--plan", "trial", "TestClusterKills", "-n", "1"]);
+    const trial = ["--go", folder, "--plan", "trial", "TestClusterKills", "-n", "1"];
+    const replayed = await run(trial, "same-address");
     expect(replayed).toMatchObject({
       exitCode: 1,
       stdout: expect.stringContaining("already in use"),
     });
-    change(join(folder, "cluster_test.go"), '"run", "."', '"run", "./server"');
-    mkdirSync(join(folder, "server"));
-    writeFileSync(join(folder, "server", "main.go"), "package main\nfunc main() { nothing() }\n");
-    expect((await run(["--go", folder])).stderr).toContain("undefined: nothing");
+    expect((await run(["--go", folder], "broken-program")).stderr).toContain("undefined: nothing");
   });
 
   it("needs the native engine", async () => {

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { logsIn, newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
@@ -23,7 +23,7 @@ async function run(command: string, BUG = "") {
 }
 
 describe.runIf(has("linux", "go"))("a Go service", () => {
-  describe.each(enginesOfTier)("on the engine %s", (engine) => {
+  describe.each(engines)("on the engine %s", (engine) => {
     it("shows its requests, its methods and the test's state machine", async () => {
       const { ask, exitCode } = await run(`rsm TestSubmit --engine ${engine}`);
       expect(exitCode).toBe(0);

@@ -1,11 +1,14 @@
-// Part X with short plans, for every day. go-plans.test.ts searches and shrinks.
+// Part X with short plans. go-plans.test.ts searches and shrinks.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
+import { openedPackage } from "../../support/opened-package.ts";
 import { labWithPlanFaults } from "../../support/plan-faults.ts";
+import { labWithOwnTests } from "../../support/plan-own-tests.ts";
 import { verbsNotExecuted } from "../../support/plan-steps.ts";
 
 /** A new verb needs a step here. */
@@ -20,19 +23,14 @@ const everyStep = [
   "agree:all catchUp stepDown heartbeats economy flood",
 ].join(" ");
 
-const ownTests = `package raft
-
-import "testing"
-
-func TestPartitions2X(t *testing.T) { t.Fatal("my own test fails") }
-func TestMine2X(t *testing.T)       {}
-`;
-
 describe.runIf(has("go"))("part X", () => {
   let lab = "";
   beforeAll(() => {
-    lab = labWithPlanFaults({ "own_test.go": ownTests });
+    lab = labWithPlanFaults();
   });
+  const opened = openedPackage(labWithPlanFaults);
+  const runPlan = (plan: string, fault = "", iteration = 0) =>
+    opened.run(fault, { test: "TestRandomWeather2X", plan, iteration });
   const run = async (plan: string, BUG = "", ...more: string[]) => {
     const cwd = newDirectory();
     const args = ["--go", lab, "TestRandomWeather2X", "--plan", plan, "-n", "1", "--seed", "1"];
@@ -54,7 +52,7 @@ describe.runIf(has("go"))("part X", () => {
     expect(log()).toMatch(/^=== PLAN 0\.000 s: step 3, elect:all$/m);
     expect(stdout).not.toContain("is violated");
     expect(exitCode).toBe(1);
-    expect((await run(plan)).exitCode).toBe(0);
+    expect((await runPlan(plan)).outcome).toBe("pass");
   });
 
   it("passes a plan that executes every step for labs", async () => {
@@ -81,7 +79,7 @@ describe.runIf(has("go"))("part X", () => {
 
     it("takes no snapshot for a command", async () => {
       const plan = "servers:3 snapshots:1 elect:0 isolate:1 submit:3 wait:300";
-      expect((await run(plan, "snapshot-as-command")).exitCode).toBe(0);
+      expect((await runPlan(plan, "snapshot-as-command")).outcome).toBe("pass");
     });
 
     it.each([
@@ -111,15 +109,16 @@ describe.runIf(has("go"))("part X", () => {
     });
 
     it("passes a plan of more than three minutes", async () => {
-      expect((await run(`servers:3 ${"wait:20000 ".repeat(10)}`)).exitCode).toBe(0);
+      expect((await runPlan(`servers:3 ${"wait:20000 ".repeat(10)}`)).outcome).toBe("pass");
     });
 
-    it("sends a command of the largest size", { tags: "nightly" }, async () => {
+    it("sends a command of the largest size", async () => {
       // The faulty leader sends the log again, and the failure tells how large that is.
       const plan = "servers:3 elect:all submitLarge:1:1048576 economy";
-      expect((await run(plan, "nextIndex-starts-at-1")).stdout).toMatch(/log of 1048576\s+bytes/);
+      expect((await runPlan(plan, "nextIndex-starts-at-1")).text).toMatch(/log of 1048576\s+bytes/);
       const large = "servers:3 elect:all submitLarge:3:1048576 wait:1000";
-      expect((await run(large, "", "-n", "6")).exitCode).toBe(0);
+      for (let iteration = 0; iteration < scaled(2); iteration++)
+        expect((await runPlan(large, "", iteration)).outcome).toBe("pass");
     });
 
     it("says so if the lab lacks a name of --go-names", async () => {
@@ -133,14 +132,33 @@ describe.runIf(has("go"))("part X", () => {
       [["TestPartitions2X"], ["TestPartitions2X fail"]],
       [["-run", "Economy"], ["TestEconomy2X pass"]],
     ])("runs %j", async (words, expected) => {
-      const args = ["--go", lab, ...words, "-n", "1", "--json", "-", "--explain-budget", "1ms"];
+      const args = [
+        "--go",
+        labWithOwnTests(),
+        ...words,
+        "-n",
+        "1",
+        "--json",
+        "-",
+        "--explain-budget",
+        "1ms",
+      ];
       const { stdout } = await execute(args);
       expect(runLines(stdout).map(({ test, outcome }) => `${test} ${outcome}`)).toEqual(expected);
     });
 
     it("has no diagram in the report of a test without servers, but its output", async () => {
       const logs = newDirectory();
-      await execute(["--go", lab, "TestPartitions2X", "-n", "1", "-o", logs, "--report"]);
+      await execute([
+        "--go",
+        labWithOwnTests(),
+        "TestPartitions2X",
+        "-n",
+        "1",
+        "-o",
+        logs,
+        "--report",
+      ]);
       const page = readFileSync(join(logs, "report.html"), "utf8");
       const { causes } = JSON.parse(/id="report">(.*?)<\/script>/.exec(page)![1]!);
       expect(causes).toMatchObject([{ output: expect.stringContaining("--- FAIL") }]);
@@ -148,7 +166,7 @@ describe.runIf(has("go"))("part X", () => {
     });
 
     const listed = async (...words: string[]) => {
-      const { stdout, exitCode } = await execute(["list", "--go", lab, ...words]);
+      const { stdout, exitCode } = await execute(["list", "--go", labWithOwnTests(), ...words]);
       return exitCode === 0 ? stdout.match(/^\w+/gm)! : exitCode;
     };
 

@@ -4,14 +4,29 @@ import { join } from "node:path";
 import { parsePage } from "@raft-stress/report";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
-import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
+import {
+  goSourcesIn,
+  replaceIn,
+  sharedFixture,
+} from "../../../../go/test/support/go-directories.ts";
 import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { change } from "../../support/plan-faults.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const fixture = fileOf("packages/go/test/fixtures/node-state");
+
+/** Returns the package of the example lab, with changes that BUG turns on. */
+function lab(): string {
+  const sources = goSourcesIn(fileOf("examples/go-lab"));
+  sources.set("raft/bug.go", 'package raft; import "os"; var bug = os.Getenv("BUG")');
+  const lateHeartbeat = 'if bug == "late-heartbeat" && rf.nextIndex != nil { rf.sendToAll() }';
+  replaceIn(sources, "raft/raft.go", "rf.campaign()", `$&; ${lateHeartbeat}`);
+  const vote = 'rf.votedFor = args.CandidateId; rf.persist(); reply.VoteGranted = bug == "grants"';
+  const earlyVote = `if bug == "early-vote" || bug == "grants" { ${vote} }`;
+  replaceIn(sources, "raft/election.go", "lastTerm :=", `${earlyVote}; $&`);
+  return join(sharedFixture("state-faults", sources), "raft");
+}
 
 async function run(directory: string, ...more: string[]) {
   const cwd = newDirectory();
@@ -22,7 +37,7 @@ async function run(directory: string, ...more: string[]) {
 }
 
 describe.runIf(has("linux", "go"))("the state as evidence", () => {
-  it.each(enginesOfTier)("names the first violation of a plain test on %s", async (engine) => {
+  it.each(engines)("names the first violation of a plain test on %s", async (engine) => {
     const { text, summary } = await run(fixture, "TestAgreement", "--report", "--engine", engine);
     expect(text).toContain("The state first violates Election Restriction");
     expect(text).toMatch(/next: .* --code "?\d+@node\.go:44\b/);
@@ -35,10 +50,9 @@ describe.runIf(has("linux", "go"))("the state as evidence", () => {
   });
 
   it("does not say that a lab's candidate leads", async () => {
-    const lab = copyToEdit(fileOf("examples/go-lab"));
-    const lateHeartbeat = "rf.campaign(); if rf.nextIndex != nil { rf.sendToAll() }";
-    change(join(lab, "raft/raft.go"), "rf.campaign()", lateHeartbeat);
-    const { text } = await run(join(lab, "raft"), "TestManyElections2A", "-n", "40", "--bail");
+    const args = ["--go", lab(), "TestManyElections2A", "-n", "40", "--bail"];
+    const { stdout } = await execute(args, { env: { BUG: "late-heartbeat" } });
+    const text = stdout.replaceAll(/\s+/g, " ");
     expect(text).toMatch(/S\d sent AppendEntries in term \d+/);
     expect(text).toMatch(/The state shows that S\d was a candidate/);
     expect(text).not.toContain("leads term");
@@ -111,25 +125,17 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
   });
 
   it("counts a lab's vote only if the reply grants it", async () => {
-    const lab = copyToEdit(fileOf("examples/go-lab"));
-    const file = join(lab, "raft/election.go");
-    const earlyVote =
-      'rf.votedFor = args.CandidateId; rf.persist(); reply.VoteGranted = os.Getenv("GRANT") != ""';
-    change(file, "package raft", 'package raft; import "os"');
-    change(file, "lastTerm :=", `${earlyVote}; lastTerm :=`);
-    const args = ["--go", join(lab, "raft"), "TestRejoin2B", "TestFailAgree2B"];
+    const args = ["--go", lab(), "TestRejoin2B", "TestFailAgree2B"];
     const options = ["--check-state", "-n", "4", "--seed", "1", "--bail"];
-    const runWith = (GRANT: string) =>
-      execute([...args, ...options], { cwd: newDirectory(), env: { GRANT } });
-    expect((await runWith("")).stdout).toContain("8 passed");
-    const { stdout } = await runWith("always");
+    const runWith = (BUG: string) => execute([...args, ...options], { env: { BUG } });
+    expect((await runWith("early-vote")).stdout).toContain("8 passed");
+    const { stdout } = await runWith("grants");
     expect(stdout).toMatch(/violates Election Restriction|Election Restriction is violated/);
     expect(stdout).not.toContain("only the field is observed");
   });
 
   it("checks a correct lab with restarts and snapshots", async () => {
-    const lab = fileOf("examples/go-lab/raft");
-    const { summary } = await run(lab, "TestSnapshotAllCrash2D", "--check-state");
+    const { summary } = await run(lab(), "TestSnapshotAllCrash2D", "--check-state");
     expect(summary.tests).toMatchObject([{ failed: 0, stateChecks: { checked: 1, partly: [] } }]);
   });
 

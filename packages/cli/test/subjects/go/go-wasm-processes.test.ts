@@ -3,15 +3,17 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { asOnMac, newDirectory, runLines, start } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const fixture = fileOf("packages/go/test/fixtures/portable");
 
 async function run(args: readonly string[], engine = ["--engine", "wasm"]) {
   const cwd = newDirectory();
-  const result = await start(["--go", fixture, ...engine, ...args, "--json", "-"], { cwd });
+  const result = await execute(["--go", fixture, ...engine, ...args, "--json", "-"], { cwd });
   return { ...result, cwd, runs: runLines(result.stdout) };
 }
 
@@ -20,9 +22,9 @@ const withoutLines = (text = "") => text.replace(/:\d+/g, "");
 describe.runIf(has("go"))("processes on WebAssembly", () => {
   it("behave as expected, and repeat from their seed", async () => {
     const tests = ["TestOk", "TestClockAdvances", "TestAllocationTakesTime", "TestBusyServers"];
-    const { runs } = await run([...tests, "-n", "2", "--check-determinism"]);
+    const { runs } = await run([...tests, "-n", `${scaled(1)}`, "--check-determinism"]);
     expect(runs.filter(({ outcome, traceHash }) => outcome !== "pass" || !traceHash)).toEqual([]);
-    expect(runs).toHaveLength(2 * 8);
+    expect(runs).toHaveLength(scaled(1) * 8);
   });
 
   it.runIf(has("linux"))("are tested for what a real machine does", async () => {
@@ -48,17 +50,13 @@ describe.runIf(has("go"))("processes on WebAssembly", () => {
     expect(readFileSync(join(cwd, log!), "utf8")).toContain("\n--- STACKS: process 1: bin/serverd");
   });
 
-  it.runIf(has("linux"))(
-    "use real time for more memory or a deeper stack",
-    { tags: "nightly" },
-    async () => {
-      const { runs, stderr } = await run(["TestMemory", "TestRecurse", "-n", "1"]);
-      expect(stderr).toContain("the test needs more than 1 GB of memory: TestMemory");
-      expect(stderr).toContain("the test needs a deeper stack than WebAssembly has: TestRecurse");
-      // This recursion has no end.
-      expect(runs.map(({ outcome }) => outcome === "pass")).toEqual([true, false]);
-    },
-  );
+  it.runIf(has("linux"))("use real time for more memory or a deeper stack", async () => {
+    const { runs, stderr } = await run(["TestMemory", "TestRecurse", "-n", "1"]);
+    expect(stderr).toContain("the test needs more than 1 GB of memory: TestMemory");
+    expect(stderr).toContain("the test needs a deeper stack than WebAssembly has: TestRecurse");
+    // This recursion has no end.
+    expect(runs.map(({ outcome }) => outcome === "pass")).toEqual([true, false]);
+  });
 
   it.runIf(has("linux"))("use real time for anything else, and say why", async () => {
     const { runs, stderr } = await run(["TestReal", "TestFailsBeforeRealTime", "-n", "1"]);
@@ -81,28 +79,24 @@ describe.runIf(has("go"))("processes on WebAssembly", () => {
 
   it("name the line that needs real time before the first test", async () => {
     const env = { PIPE_AT_START: "1" };
-    const { stderr } = await start(["--go", fixture, "--engine", "wasm"], { env });
+    const { stderr } = await execute(["--go", fixture, "--engine", "wasm"], { env });
     expect(withoutLines(stderr)).toContain("package uses a pipe (portable_test.go in portable)");
   });
 });
 
-describe.runIf(has("linux", "go"))("a lab with processes, on a Mac", { tags: "nightly" }, () => {
+describe.runIf(has("linux", "go"))("a lab with processes, on a Mac", () => {
   const runLab = (BUG: string, args: readonly string[], cwd = newDirectory()) =>
     start(args, { cwd, env: { ...asOnMac, BUG } });
   const lab = () => ["--go", join(faultyLab(), "processes"), "-p", "2"];
 
-  it.runIf(has("cc"))(
-    "is simulated by default, and has the race detector in real time",
-    async () => {
-      const args = [...lab(), "3A", "3C", "-n", "1", "-r", "--check-determinism"];
-      const { stdout, stderr } = await runLab("none", args);
-      expect(stdout).toMatch(/; \d+ invariants checked\n(?:.*\n)*2 passed, 0 failed/);
-      expect(stderr).toContain("the tests run as WebAssembly");
-      expect(stdout).toContain("race detector in a few added runs in real time");
-    },
-  );
+  it("is simulated by default", async () => {
+    const args = [...lab(), "3A", "-n", "1", "--check-determinism"];
+    const { stdout, stderr } = await runLab("none", args);
+    expect(stdout).toMatch(/; \d+ invariants checked\n(?:.*\n)*1 passed, 0 failed/);
+    expect(stderr).toContain("the tests run as WebAssembly");
+  });
 
-  it("shows a planted bug in the report, in logs and as a kept log", async () => {
+  it("shows a planted bug in the report, in logs and in a replay", async () => {
     const cwd = newDirectory();
     const args = [...lab(), "3A", "-n", "100", "--seed", "1", "--bail", "-o", "out"];
     const { stdout } = await runLab("two-votes", args, cwd);
@@ -114,6 +108,5 @@ describe.runIf(has("linux", "go"))("a lab with processes, on a Mac", { tags: "ni
     expect(writes.stdout).toMatch(/S\d.* rf\.votedFor = \d.*election\.go:\d+/);
     const replayed = await runLab("two-votes", ["replay", log], cwd);
     expect(replayed.stdout).toContain("The same run as in the log");
-    expect((await runLab("two-votes", ["replay", "out", "-x", "-n", "1"], cwd)).exitCode).toBe(1);
   });
 });

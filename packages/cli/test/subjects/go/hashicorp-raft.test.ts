@@ -1,17 +1,18 @@
 // Runs examples/hashicorp-raft, a real server that has membership changes and actions.
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { has, pathOf } from "../../../../../scripts/programs.mjs";
 import { waitLimitMs } from "../../../../../scripts/time-limits.mjs";
-import { newDirectory, runLines, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { exampleWithFaults } from "../../support/hashicorp-servers.ts";
 import { execute } from "../../support/in-process.ts";
+import { openedPackage } from "../../support/opened-package.ts";
 import { verbsNotExecuted } from "../../support/plan-steps.ts";
-import { fileOf } from "../../support/rafts.ts";
 
-const example = ["--go", fileOf("examples/hashicorp-raft")];
+const example = () => ["--go", exampleWithFaults()];
 
 /** A new verb needs a step here. */
 const everyStep = [
@@ -36,10 +37,13 @@ const everyStep = [
 ].join(" ");
 
 describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
+  const server = openedPackage(exampleWithFaults);
+  const weather = (plan: string) => ({ test: "TestClusterWeather", plan });
+
   it("passes a plan that executes every step for real servers", async () => {
     const logs = newDirectory();
     const args = ["TestClusterWeather", "--plan", everyStep, "-n", "1", "--archive", "-o", logs];
-    const { stdout, stderr } = await start([...example, ...args]);
+    const { stdout, stderr } = await execute([...example(), ...args]);
     expect(stdout, stderr).toMatch(/\n1 passed, 0 failed$/);
     const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
     // go-server-workloads.test.ts and go-server-disk-state.test.ts execute the other steps.
@@ -57,36 +61,32 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     }
   });
 
-  it("passes a random plan of membership changes, and repeats it exactly", {
-    tags: "nightly",
-  }, async () => {
-    const args = ["TestClusterMembers", "-n", "1", "--check-determinism", "--json", "-"];
-    const { stdout, stderr } = await start([...example, ...args]);
-    expect(runLines(stdout), stderr).toMatchObject([{ outcome: "pass" }]);
+  it("passes a random plan of membership changes, and repeats it exactly", async () => {
+    const { outcome, text, run } = await server.run("", { test: "TestClusterMembers" });
+    expect(outcome, text).toBe("pass");
+    const { traceHash, outputHash } = run;
+    const again = await server.run("", { test: "TestClusterMembers" });
+    expect(again.run).toMatchObject({ traceHash, outputHash });
   });
 
-  it("starts a new member if no leader can be elected without its vote", {
-    tags: "nightly",
-  }, async () => {
+  it("starts a new member if no leader can be elected without its vote", async () => {
     // The first leader has removed the second from its configuration, and refuses to vote for it.
     const plan =
       "cluster:3 overlap latency:16 remove:F split:L write:L:7 successor leader add write:L:1 " +
       "wait:96 heal split:L write:L:1 kill:F start:F successor";
-    const logs = newDirectory();
-    const args = ["TestClusterWeather", "--plan", plan, "-n", "12", "--archive", "-o", logs];
-    expect((await execute([...example, ...args])).stdout).toMatch(/\n12 passed, 0 failed$/);
-    const texts = readdirSync(logs)
-      .filter((name) => name.endsWith(".log"))
-      .map((name) => readFileSync(join(logs, name), "utf8"));
-    expect(texts.some((text) => text.includes("before AddMember succeeded"))).toBe(true);
+    let hasStarted = false;
+    for (let iteration = 0; iteration < 24 && !hasStarted; iteration++) {
+      const { outcome, text, log } = await server.run("", { ...weather(plan), iteration });
+      expect(outcome, text).toBe("pass");
+      hasStarted = log.includes("before AddMember succeeded");
+    }
+    expect(hasStarted).toBe(true);
   });
 
-  it("shows starts, crashes, commits and snapshots under their topics", {
-    tags: "nightly",
-  }, async () => {
+  it("shows starts, crashes, commits and snapshots under their topics", async () => {
     const plan = "cluster:3 kill:F write:L:60 wait:300 do:snapshot:L wait:100 start:F wait:1000";
     const [logs, test] = [newDirectory(), "TestClusterCatchUp"];
-    await execute([...example, test, "--plan", plan, "-n", "1", "--archive", "-o", logs]);
+    await execute([...example(), test, "--plan", plan, "-n", "1", "--archive", "-o", logs]);
     const ask = async (...question: string[]) => {
       const log = join(logs, `${test}_0.log`);
       const { stdout, stderr } = await execute(["logs", log, ...question, "--json", "-"]);
@@ -105,79 +105,65 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(state.atMs).toBe(all.find(({ event }) => event === printed.event).atMs);
   });
 
-  it("names the issue of a known bug, and still fails", { tags: "nightly" }, async () => {
+  it("names the issue of a known bug, and still fails", async () => {
     const plan = "cluster:3 isolate:L write:L:64 successor write:FG:15 wait:178 do:snapshot:all";
-    const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
-    const { stdout, exitCode } = await execute([...example, ...args, "-o", newDirectory()]);
-    expect(stdout).toMatch(/known bug of hashicorp.raft, its issue 697: /);
-    expect(stdout).toMatch(/accept: .* --known-bug hashicorp-raft-conflict-after-snapshot/);
-    expect(exitCode).toBe(1);
+    const { failure, text } = await server.search("", weather(plan), 20);
+    const name = "hashicorp-raft-conflict-after-snapshot";
+    expect(failure?.knownBug, text).toMatchObject({ name, issue: 697 });
   });
 
-  it("ends a run at a known stall only on request, with the same diagnosis", {
-    tags: "nightly",
-  }, async () => {
+  it("ends a run at a known stall only on request, with the same diagnosis", async () => {
     const plan =
       "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
     const secondsOf = async (end: string) => {
-      const { stdout } = await execute([
-        ...[...example, "TestClusterWeather", "--plan", plan + end, "-n", "10", "-x", "-p", "1"],
-        ...["--seed", "1", "--explain-budget", "0", "--json", "-", "-o", newDirectory()],
-      ]);
-      const { reason, seconds } = runLines(stdout).find(({ outcome }) => outcome === "fail")!;
-      expect(stdout).toContain('"name":"hashicorp-raft-compacted-entry"');
-      expect(Number(/after ([\d.]+) s: /.exec(reason!)![1])).toBeLessThan(seconds!);
+      const { failure, result } = await server.search("", weather(plan + end), 10);
+      const { seconds } = result;
+      expect(failure?.knownBug?.name).toBe("hashicorp-raft-compacted-entry");
+      expect(Number(/after ([\d.]+) s: /.exec(failure!.reason)![1])).toBeLessThan(seconds!);
       return seconds;
     };
     expect(await secondsOf("")).toBeGreaterThan(30);
     expect(await secondsOf(" endAtKnownStall")).toBeLessThan(10);
   });
 
-  it("waits for a snapshot from a silent leader until TCP's keepalive ends that", {
-    tags: "nightly",
-  }, async () => {
+  it("waits for a snapshot from a silent leader until TCP's keepalive ends that", async () => {
     const plan =
       "cluster:3 kill:F writeLarge:L:32 wait:600 snapshot:LG:4 wait:400 throttle:L:F:20 " +
       "start:F wait:3000 isolate:L";
-    const run = (end: string) =>
-      execute([
-        ...[...example, "TestClusterCatchUp", "--plan", `${plan} ${end}`, "-n", "2", "-x"],
-        ...["-p", "1", "--seed", "1", "--explain-budget", "0", "-o", newDirectory()],
-      ]);
-    expect((await run("progress")).stdout).toContain("hashicorp-raft-stalled-snapshot");
-    expect((await run("wait:60000 wait:60000 wait:9000 progress")).exitCode).toBe(0);
+    const endingWith = (end: string) => ({ test: "TestClusterCatchUp", plan: `${plan} ${end}` });
+    const { failure, result } = await server.search("", endingWith("progress"), 4);
+    expect(failure?.knownBug?.name).toBe("hashicorp-raft-stalled-snapshot");
+    const patient = endingWith("wait:60000 wait:60000 wait:9000 progress");
+    const { outcome, text } = await server.run("", { ...patient, iteration: result.job.iteration });
+    expect(outcome, text).toBe("pass");
   });
 
-  it.runIf(has("chromium"))(
-    "has a report that opens where progress was lost",
-    { tags: "nightly" },
-    async () => {
-      // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
-      const plan =
-        "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
-      const logs = newDirectory();
-      const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
-      const { stdout } = await execute([...example, ...args, "-o", logs, "--report"]);
-      expect(stdout).toContain("a server stays behind");
-      expect(stdout).toContain("a known bug of hashicorp/raft: a follower rejects");
+  it.runIf(has("chromium"))("has a report that opens where progress was lost", async () => {
+    // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
+    const plan =
+      "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
+    const logs = newDirectory();
+    const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
+    const { stdout } = await execute([...example(), ...args, "-o", logs, "--report"]);
+    expect(stdout).toContain("a server stays behind");
+    expect(stdout).toContain("a known bug of hashicorp/raft: a follower rejects");
 
-      const executablePath = pathOf("chromium")!;
-      const browser = await chromium.launch({ executablePath, timeout: waitLimitMs });
-      onTestFinished(() => browser.close());
-      const page = await browser.newPage();
-      page.setDefaultTimeout(waitLimitMs);
-      const errors: Error[] = [];
-      page.on("pageerror", (error) => errors.push(error));
-      await page.goto(pathToFileURL(join(logs, "report.html")).href);
-      expect(errors).toEqual([]);
-      await page.locator(".diagram").waitFor();
-      const text = (selector: string) => page.locator(selector).textContent();
-      expect(await text('.events [aria-current="true"]')).toMatch(/S\d LOGS .*log not found/);
-      expect(await page.getByRole("heading", { name: /^a server stays behind/ }).count()).toBe(1);
-      expect(await text("tr.leader")).toMatch(/^S\dleader/);
-      expect(await text(".legend")).toContain("call done");
-      expect(await text("article")).toContain("isolate L");
-      expect(errors).toEqual([]);
-    },
-  );
+    const executablePath = pathOf("chromium")!;
+    const browser = await chromium.launch({ executablePath, timeout: waitLimitMs });
+    onTestFinished(() => browser.close());
+    const page = await browser.newPage();
+    page.setDefaultTimeout(waitLimitMs);
+    const errors: Error[] = [];
+    page.on("pageerror", (error) => errors.push(error));
+    await page.goto(pathToFileURL(join(logs, "report.html")).href);
+    expect(errors).toEqual([]);
+    await page.locator(".diagram").waitFor();
+    const text = (selector: string) => page.locator(selector).textContent();
+    expect(await text('.events [aria-current="true"]')).toMatch(/S\d LOGS .*log not found/);
+    expect(await page.getByRole("heading", { name: /^a server stays behind/ }).count()).toBe(1);
+    expect(await text("tr.leader")).toMatch(/^S\dleader/);
+    expect(await text(".legend")).toContain("call done");
+    expect(await text("article")).toContain("isolate L");
+    expect(errors).toEqual([]);
+  });
 });
