@@ -1,5 +1,12 @@
 // Tests --go with tests that start processes.
-import { existsSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runnableTests } from "@raft-stress/engine/arguments";
@@ -8,7 +15,6 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
-import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
 import { newDirectory, runLines, start, until } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { openedPackage } from "../../support/opened-package.ts";
@@ -125,14 +131,15 @@ describe.runIf(has("linux", "go"))("processes", () => {
   });
 
   it.each(["virtual", "real"])("are never old binaries, with --clock %s", async (clock) => {
-    const cwd = copyToEdit(fixture);
+    const cwd = newDirectory();
+    cpSync(fixture, cwd, { recursive: true });
     const source = join(cwd, "cmd/namedd/main.go");
     const today = readFileSync(source, "utf8");
     writeFileSync(source, today.replace("today", "yesterday"));
     await execa("go", ["build", "-o", "bin/namedd", "./cmd/namedd"], { cwd });
     writeFileSync(source, today);
     const args = ["--go", ".", "TestOkMissingBinary", "-n", "1", "--clock", clock];
-    const { stderr, exitCode } = await execute(args, { cwd });
+    const { stderr, exitCode } = await start(args, { cwd });
     expect(exitCode).toBe(0);
     expect(stderr).toMatch(/the tests used \S*namedd as built from the current sources/);
     expect((await execa(join(cwd, "bin/namedd"))).stdout).toBe("yesterday");
