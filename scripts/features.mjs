@@ -2,7 +2,7 @@
 // The features of the operating system that some tests need. A test declares them with `has`, like
 // the programs in programs.mjs, and is skipped on a system that lacks one.
 import { spawnSync } from "node:child_process";
-import { existsSync, lstatSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { lstatSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -29,13 +29,6 @@ export const features = {
   powershell: {
     name: "PowerShell 7",
     isPresent: (/** @type {(name: string) => unknown} */ find) => find("pwsh") !== undefined,
-  },
-  "go-language-tests": {
-    name: "Go's own tests in GOROOT/test, which the archives from go.dev/dl have",
-    isPresent: (/** @type {(name: string) => string | undefined} */ find) => {
-      const { status, stdout } = spawnSync(find("go") ?? "go", ["env", "GOROOT"]);
-      return status === 0 && existsSync(join(String(stdout).trim(), "test", "helloworld.go"));
-    },
   },
   signals: { name: "Unix signals", isPresent: isUnix },
   sh: { name: "/bin/sh or executable scripts", isPresent: isUnix },

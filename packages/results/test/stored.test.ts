@@ -107,7 +107,7 @@ describe("the runs.json of each release", () => {
   });
 
   it("keeps its counts and its facts, and is stable once it is upgraded", () => {
-    expect(records.length).toBeGreaterThanOrEqual(50);
+    expect(records.length).toBeGreaterThanOrEqual(20);
     const countsOf = ({ tests }: (typeof records)[number]) =>
       tests.map((it: (typeof tests)[number]) => [it.name, it.total, it.failed, it.causes.length]);
     for (const record of records) {

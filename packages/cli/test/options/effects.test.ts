@@ -204,7 +204,7 @@ const effects: Record<OptionName, Effect | string> = {
   stats: says("failFast", undefined, /Rate \(95%\)/),
   coverage: "subjects/typescript/coverage/coverage",
   report: "subjects/go/shrinking/lines",
-  explainBudget: "subjects/typescript/shrinking/smaller-run",
+  explainBudget: "subjects/typescript/user-tests/command",
   json: writes("pass", "other.jsonl"),
   junit: writes("reports", "xml"),
   summary: writes("reports", "md"),
