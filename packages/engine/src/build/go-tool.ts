@@ -55,6 +55,9 @@ export function lessCollection(): Readonly<Record<string, string>> {
   return { GOGC: process.env.GOGC ?? "off", GOMEMLIMIT: process.env.GOMEMLIMIT ?? "1GiB" };
 }
 
+/** Without the lookbehind, the time would be quadratic in the length of a word. */
+const fullDisk = /(?:(?<!\S)\S+: )?(?:no space left on device|disk quota exceeded)/;
+
 export interface GoToolResult {
   readonly exitCode: number;
   readonly stdout: string;
@@ -91,8 +94,8 @@ export async function go(
   cancelSignal?.throwIfAborted();
   if (code === "ENOENT") throw new CannotCompile("there is no 'go' on the PATH");
   // A full disk is not the fault of the sources, and no fallback would work either.
-  const [full] = /(?:\S+: )?(?:no space left on device|disk quota exceeded)/.exec(all) ?? [];
-  if (exitCode !== 0 && full) throw diskFullError(full);
+  const full = exitCode !== 0 && fullDisk.exec(all);
+  if (full) throw diskFullError(full[0]);
   if (exitCode === 0 || all) return { exitCode: exitCode ?? 1, stdout, all };
   // The tool was killed or could not start, for example.
   const reason = code ?? signal ?? `exit status ${exitCode}`;
