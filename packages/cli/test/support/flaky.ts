@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { type ExecutionOptions, execute } from "./in-process.ts";
+import { standalone } from "./standalone.ts";
 
-export const flaky = fileURLToPath(new URL("../../../go/test/fixtures/flaky", import.meta.url));
+export const flaky = standalone("packages/go/test/fixtures/flaky");
 
 /** With this budget no search ends early, so that its result does not depend on the machine. */
 export const unhurried = { RAFT_STRESS_EXPLAIN_BUDGET: "1h" };
@@ -16,7 +16,7 @@ export function placeOf(comment: string): string {
 
 /** Runs the command on that package. `text` is its output, with single spaces for line breaks. */
 export async function runFlaky(args: readonly string[], options: ExecutionOptions = {}) {
-  const result = await execute(["--go", flaky, ...args], { env: unhurried, ...options });
+  const result = await execute(["--go", flaky, "-p", "1", ...args], { env: unhurried, ...options });
   return { ...result, text: result.stdout.replaceAll(/\s+/g, " ") };
 }
 

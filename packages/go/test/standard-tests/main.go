@@ -18,13 +18,17 @@ import (
 	"go/printer"
 	"go/token"
 	"go/types"
-	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
+)
+
+var (
+	fset      = token.NewFileSet()
+	importers = []types.Importer{importerFor("linux", runtime.GOARCH), importerFor("js", "wasm")}
 )
 
 func must[T any](v T, err error) T {
@@ -35,10 +39,12 @@ func must[T any](v T, err error) T {
 }
 
 func main() {
-	out := os.Args[1]
+	out := must(filepath.Abs(os.Args[1]))
 	version := build.Default.ReleaseTags[len(build.Default.ReleaseTags)-1]
 	write(filepath.Join(out, "go.mod"), "module stdtests\n\ngo "+version[len("go"):]+"\n")
 	write(filepath.Join(out, "testenv/testenv.go"), testenv)
+	// The importers find testenv in the module of the working directory.
+	must(0, os.Chdir(out))
 	for _, path := range os.Args[2:] {
 		extract(out, path)
 	}
@@ -49,21 +55,39 @@ func write(path, text string) {
 	must(0, os.WriteFile(path, []byte(text), 0o644))
 }
 
-// importerFor returns an importer of compiled packages, which refuses the private ones.
-func importerFor(out string, fset *token.FileSet, env ...string) types.Importer {
-	return importer.ForCompiler(fset, "gc", func(path string) (io.ReadCloser, error) {
-		if path == "os/exec" || slices.Contains(strings.Split(path, "/"), "internal") {
-			return nil, os.ErrNotExist
-		}
-		list := exec.Command("go", "list", "-export", "-f", "{{.Export}}", path)
-		list.Dir, list.Env = out, append(os.Environ(), env...)
-		file, _ := list.Output()
-		return os.Open(strings.TrimSpace(string(file)))
-	})
+// publicImporter imports the packages of one platform, and refuses the private ones. It reads their
+// sources, because compiling the library for a platform would take much longer.
+type publicImporter struct {
+	system, architecture string
+	sources              types.Importer
+}
+
+func importerFor(system, architecture string) types.Importer {
+	return publicImporter{system, architecture, importer.ForCompiler(fset, "source", nil)}
+}
+
+func (p publicImporter) Import(path string) (*types.Package, error) {
+	isPrivate := slices.Contains(strings.Split(path, "/"), "internal") || strings.Contains(path, ".")
+	if path == "os/exec" || isPrivate {
+		return nil, os.ErrNotExist
+	}
+	// The importer of sources can only use the default context.
+	defer func(host build.Context) { build.Default = host }(build.Default)
+	build.Default.GOOS, build.Default.GOARCH = p.system, p.architecture
+	build.Default.CgoEnabled = false
+	if p.architecture != runtime.GOARCH {
+		build.Default.ToolTags = slices.DeleteFunc(slices.Clone(build.Default.ToolTags), isOfHost)
+	}
+	return p.sources.Import(path)
+}
+
+// isOfHost reports whether a build tag describes this machine's processor or calling convention.
+func isOfHost(tag string) bool {
+	return strings.HasPrefix(tag, runtime.GOARCH+".") || strings.Contains(tag, "regabi")
 }
 
 func extract(out, path string) {
-	pkg, fset := must(build.Import(path, "", 0)), token.NewFileSet()
+	pkg := must(build.Import(path, "", 0))
 	var files []*ast.File
 	add := func(name, text string) {
 		text = strings.NewReplacer(
@@ -83,13 +107,10 @@ func extract(out, path string) {
 			add(name, string(must(os.ReadFile(filepath.Join(pkg.Dir, name)))))
 		}
 	}
-	importers := []types.Importer{
-		importerFor(out, fset), importerFor(out, fset, "GOOS=js", "GOARCH=wasm"),
-	}
 	for changed := true; changed; {
 		changed = false
 		for _, from := range importers {
-			changed = dropBroken(fset, files, from) || changed
+			changed = dropBroken(files, from) || changed
 		}
 	}
 	directory := filepath.Join(out, strings.ReplaceAll(path, "/", "-"))
@@ -104,7 +125,7 @@ func extract(out, path string) {
 }
 
 // dropBroken removes each declaration or import that has a type error. Unused imports go last.
-func dropBroken(fset *token.FileSet, files []*ast.File, from types.Importer) bool {
+func dropBroken(files []*ast.File, from types.Importer) bool {
 	var errors, unused []token.Pos
 	config := types.Config{Importer: from, Error: func(err error) {
 		e := err.(types.Error)

@@ -4,11 +4,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
-import { newDirectory, printed, runLines, start, until } from "../../support/command.ts";
+import { newDirectory, printed, type RunLine, runLines, start, until } from "../../support/command.ts";
 import { labWithPlanFaults } from "../../support/plan-faults.ts";
+import { execute } from "../../support/in-process.ts";
 
 const outcomes = fileURLToPath(new URL("../../../../go/test/fixtures/outcomes", import.meta.url));
 
@@ -27,15 +28,19 @@ async function debug(args: readonly string[], commands: readonly string[], env =
 const canDebug = has("linux", "go", "delve");
 
 describe.runIf(canDebug)("replay --break-at for Go", () => {
+  const twoVotes = { BUG: "two-votes" };
+  let violation: RunLine;
+  beforeAll(async () => {
+    const args = ["--go", `${faultyLab()}/raft`, "TestManyElections2A", "-x", "--json", "-"];
+    const { stdout } = await execute([...args, "-o", newDirectory()], { env: twoVotes });
+    violation = runLines(stdout).find(({ property }) => property)!;
+  });
+
   it("stops in the handler that votes twice, in the same run, with its variables", async () => {
-    const env = { BUG: "two-votes" };
-    const lab = `${faultyLab()}/raft`;
-    const args = ["--go", lab, "TestManyElections2A", "-x", "--json", "-", "-o", newDirectory()];
-    const { stdout } = await start(args, { env });
-    const { log, reason } = runLines(stdout).find(({ property }) => property)!;
+    const { log, reason } = violation;
     const [, voter, first, second] = /S(\d) voted for S(\d) and for S(\d)/.exec(reason!)!;
     const commands = ["rf.me", "rf.votedFor", "args.CandidateId"].map((name) => `print ${name}`);
-    const end = await debug([log!, "--break-at"], commands, env);
+    const end = await debug([log!, "--break-at"], commands, twoVotes);
     expect(end.stdout).toContain("The same run as in the log");
     expect(end.stderr).not.toContain("is not deterministic");
     expect(end.stderr).toMatch(/Stopped at event \d+, .* in raft\.\(\*Raft\)\.RequestVote /);
@@ -43,36 +48,22 @@ describe.runIf(canDebug)("replay --break-at for Go", () => {
     expect(end.exitCode).toBe(1);
   });
 
-  it("stops at the statement that the report gives for an event", { tags: "nightly" }, async () => {
-    const env = { BUG: "two-votes" };
-    const args = [
-      "--go",
-      `${faultyLab()}/raft`,
-      "TestReElection2A",
-      "-n",
-      "50",
-      "--seed",
-      "1",
-      "-x",
-    ];
-    const { stdout } = await start([...args, "--json", "-", "-o", newDirectory()], { env });
-    const { log } = runLines(stdout).find(({ property }) => property)!;
+  it("stops at the statement that the report gives for an event", async () => {
+    const { log } = violation;
     const [, event, place] = /#(\d+) .* changed its vote .*?(\w+\.go:\d+)/.exec(
       readFileSync(log!, "utf8"),
     )!;
-    const end = await debug([log!, "--break-at", event!], [], env);
+    const end = await debug([log!, "--break-at", event!], [], twoVotes);
     expect(end.stderr).toMatch(new RegExp(`Stopped at event ${event}, .*${place}\\)`));
   });
 
-  it("stops where Raft delivers what the service of a plan rejects", {
-    tags: "nightly",
-  }, async () => {
+  it("stops where Raft delivers what the service of a plan rejects", async () => {
     const env = { BUG: "saves-snapshot-in-two-steps" };
     const plan = "servers:3 snapshots:1 elect:all wait:200 restartBeforeSave:F:3 submit:1 wait:400";
     const lab = labWithPlanFaults();
     const args = ["--go", lab, "TestEconomy2X", "--plan", plan, "-n", "1", "--seed", "1"];
     const rest = ["--explain-budget", "1ms", "--json", "-", "-o", newDirectory()];
-    const { log, reason } = runLines((await start([...args, ...rest], { env })).stdout)[0]!;
+    const { log, reason } = runLines((await execute([...args, ...rest], { env })).stdout)[0]!;
     const end = await debug([log!, "--break-at"], ["print rf.me"], env);
     expect(end.stderr).toMatch(/Stopped at .*\n(?:.*\n)*?.*>.*rf\.applyOut <- message/);
     expect(end.client.match(/^\d+$/gm)).toEqual([/^server (\d)/.exec(reason!)![1]]);
@@ -87,9 +78,9 @@ describe.runIf(canDebug)("replay --break-at for Go", () => {
   it("stops in an event of a plain test", async () => {
     const cwd = newDirectory();
     const options = ["--go", join(outcomes, "../recorded"), "--schedules", "in-turn"];
-    await start([...options, "TestNodes", "-n", "1", "--seed", "1", "-o", "logs"], { cwd });
+    await execute([...options, "TestNodes", "-n", "1", "--seed", "1", "-o", "logs"], { cwd });
     const log = join(cwd, "logs", "TestNodes_0.log");
-    const { stdout } = await start(["logs", log, "--grep", "node.go:37", "--servers", "1"]);
+    const { stdout } = await execute(["logs", log, "--grep", "node.go:37", "--servers", "1"]);
     const [, event] = /#(\d+)/.exec(stdout)!;
     const { stderr } = await debug([log, "--break-at", event!], []);
     expect(stderr).toMatch(new RegExp(`Stopped at event ${event}, .* in recorded\\.`));

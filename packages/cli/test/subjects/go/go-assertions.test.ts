@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { engines, sample } from "../../../../../scripts/test-parameters.mjs";
 import { sdkPackage } from "../../../../go/src/assertions/sdk.ts";
 import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
@@ -32,7 +33,9 @@ async function expectAssertions(directory: string, ...more: string[]) {
 }
 
 describe.runIf(has("linux", "go"))("assertions in an ordinary test", () => {
-  it("count if they are turned on", () => expectAssertions(fixture));
+  it.each(engines)("count if they are turned on, on %s", (engine) =>
+    expectAssertions(fixture, "--engine", engine),
+  );
 
   it("do not count by default", async () => {
     const { stdout } = await execute(["--go", fixture, "-n", "1"], { cwd: newDirectory() });
@@ -52,14 +55,15 @@ describe.runIf(has("linux", "go"))("assertions in an ordinary test", () => {
     expect(stdout.trim().split("\n").at(-1)).toMatch(/"lostChecks":.*assertions/);
   });
 
-  // v0.3.8 of the SDK compiles only with cgo.
-  it.runIf(has("cc")).each([
-    ["v0.3.8", []],
+  const versions: [string, string[]][] = [
     ["v0.9.0", []],
+    ["v0.3.8", []],
     ["v0.9.0", ["--tags", "no_antithesis_sdk"]],
     ["v0.9.0-default-no-op", ["--tags", "enable_antithesis_sdk"]],
-    ["v0.9.0-default-no-op", ["--engine", "wasm"]],
-  ])("count with the SDK %s %j", { tags: "nightly" }, async (version, more) => {
+    ["v0.9.0-default-no-op", []],
+  ];
+  // v0.3.8 of the SDK compiles only with cgo.
+  it.runIf(has("cc")).each(sample(versions, 1))("count with the SDK %s %j", async (version, more) => {
     const cwd = newDirectory();
     cpSync(fixture, cwd, { recursive: true });
     await execa("go", ["get", `github.com/antithesishq/antithesis-sdk-go@${version}`], { cwd });

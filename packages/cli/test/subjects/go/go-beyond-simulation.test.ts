@@ -5,9 +5,10 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
-import { logsIn, newDirectory, runLines, start } from "../../support/command.ts";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
+import { logsIn, newDirectory, runLines, } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
+import { execute } from "../../support/in-process.ts";
 
 const tests = `package limits
 
@@ -70,16 +71,16 @@ describe.runIf(has("go"))("a plain test", () => {
     directory = project({ "go.mod": "module limits\ngo 1.23\n", "limits_test.go": tests });
   });
 
-  it.for(enginesOfTier)("needs real time only for a service that exists, on %s", async (engine) => {
+  it.for(engines)("needs real time only for a service that exists, on %s", async (engine) => {
     const [service, closed] = [await listen(), await listen()];
     onTestFinished(service.close);
     closed.close();
     const args = ["--go", directory, "--engine", engine, "-n", "1", "--json", "-"];
     const env = { SERVICE: service.address, CLOSED: closed.address };
-    const { stdout, stderr } = await start([...args, "TestService", "TestClosedPort"], { env });
+    const { stdout, stderr } = await execute([...args, "TestService", "TestClosedPort"], { env });
     expect(stderr).toContain(`a service on this machine, at ${service.address}: TestService`);
     // It would share the process in real time, where the service has its port.
-    const own = await start([...args, "TestOwnServerStops"], { env });
+    const own = await execute([...args, "TestOwnServerStops"], { env });
     expect(runLines(`${stdout}\n${own.stdout}`)).toMatchObject([
       { test: "TestClosedPort", outcome: "pass", traceHash: expect.any(String) },
       { test: "TestOwnServerStops", outcome: "pass", traceHash: expect.any(String) },
@@ -92,20 +93,20 @@ describe.runIf(has("go"))("a plain test", () => {
   it.runIf(has("cc"))("has its data race found on WebAssembly, and replayed", async () => {
     const cwd = newDirectory();
     const args = [...withRace(), "TestRace", "TestClean", "-n", "4", "-o", "logs"];
-    const { stdout, exitCode } = await start(args, { cwd });
+    const { stdout, exitCode } = await execute(args, { cwd });
     expect(stdout).toContain("race detector in a few added runs in real time");
     expect(stdout).toMatch(/data race in limits\.TestRace.*\s+\[3 runs\]/);
     expect(stdout).not.toContain("no run had the race detector");
     expect(exitCode).toBe(1);
     const log = join("logs", logsIn(join(cwd, "logs"))[0]!);
     expect(readFileSync(join(cwd, log), "utf8")).toContain("\nclock: real\n");
-    const replayed = await start(["replay", log], { cwd });
+    const replayed = await execute(["replay", log], { cwd });
     expect(replayed).toMatchObject({ exitCode: 1, stdout: expect.stringContaining("data race") });
   });
 
   it.runIf(has("linux"))("does not pass with -r on WebAssembly without cgo", async () => {
     const env = { CGO_ENABLED: "0" };
-    const { stderr, exitCode } = await start([...withRace(), "TestClean", "-n", "1"], { env });
+    const { stderr, exitCode } = await execute([...withRace(), "TestClean", "-n", "1"], { env });
     expect(stderr).toContain("--race needs cgo: install a C compiler");
     expect(exitCode).toBe(3);
   });

@@ -65,9 +65,7 @@ describe.runIf(has("linux", "go"))("--go", () => {
     expect(stdout).toMatch(/ virtual clock (.*\n)+1 passed, 0 failed$/);
   });
 
-  it("keeps the binary of a command that still runs, however old it is", {
-    tags: "nightly",
-  }, async () => {
+  it("keeps the binary of a command that still runs, however old it is", async () => {
     const long = run("--loop");
     // The header is printed when the runs begin.
     await once(long.stdout, "data");

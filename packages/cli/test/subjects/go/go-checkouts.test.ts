@@ -10,7 +10,7 @@ import { project } from "../../support/project.ts";
 
 const waits = `package a
 
-import ("sync"; "sync/atomic"; "testing"; "time")
+import ("sync"; "testing"; "time")
 
 func pileUp(hold func()) {
 	var mu sync.Mutex
@@ -27,17 +27,6 @@ func pileUp(hold func()) {
 func TestDeadlock(t *testing.T) { pileUp(func() { make(chan bool) <- true }) }
 func TestLongHold(t *testing.T) { pileUp(func() { time.Sleep(3 * time.Minute) }) }
 func TestTimedHold(t *testing.T) { pileUp(func() { <-time.After(3 * time.Minute) }) }
-
-func TestLease(t *testing.T) {
-	var count atomic.Int64
-	began := time.Now()
-	for i := 0; i < 200; i++ {
-		count.Add(1)
-	}
-	if time.Since(began) > 30*time.Millisecond {
-		t.Fatal("too late")
-	}
-}
 `;
 const cwd = project({
   "go.work": "go 1.21\nuse ./a\nuse ./b\n",
@@ -61,12 +50,6 @@ describe.runIf(has("go", "git"))("in a workspace", () => {
   it("a test is not ended early while the holder of its lock waits for a timer", async () => {
     const { stdout } = await execute(["--go", "a", "TestTimedHold", "-n", "1"], { cwd, env });
     expect(stdout).toContain("1 passed, 0 failed");
-  });
-
-  it("a proof says how its delays add up", { tags: "nightly" }, async () => {
-    const args = ["--go", "a", "TestLease", "-n", "400", "-x", "--explain-budget", "9m"];
-    const { stdout } = await execute([...args, "--seed", "1"], { cwd, env });
-    expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/delayed 200 times, \d+ ms in total/);
   });
 
   it("--resume notices a change in the second module", async () => {

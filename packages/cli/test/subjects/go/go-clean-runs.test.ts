@@ -4,17 +4,17 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { atNight } from "../../../../../scripts/tiers.mjs";
-import { start } from "../../support/command.ts";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { project } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
+import { execute } from "../../support/in-process.ts";
 
 /** These lines depend on what is in the cache, and on the speed of the machine. */
 const progress = /^raft-stress: ((still )?compiling |this includes the standard library)/;
 
 async function run(args: readonly string[], cwd = project({}), ending = "") {
-  const { stdout, stderr, exitCode } = await start(
-    [...args, "-n", "1", "--strict", "--json", "lines.json"],
+  const { stdout, stderr, exitCode } = await execute(
+    [...args, "-n", "1", "-p", "1", "--strict", "--json", "lines.json"],
     { cwd },
   );
   const summary = readFileSync(join(cwd, "lines.json"), "utf8").trim().split("\n").at(-1)!;
@@ -30,74 +30,77 @@ const clean = { lines: [], kinds: [], exitCode: 0 };
 const wasm = ["--engine", "wasm"];
 const fixture = (name: string) => `packages/go/test/fixtures/${name}`;
 
-const portable = [
-  ["examples/go-lab/raft", "TestBasicAgree2B", "TestPersist12C"],
-  [fixture("logging"), "TestWorkers", "TestLeavesHarmlessGoroutines"],
-  [fixture("outcomes"), "TestSleepsAnHour"],
-];
-/** For the race detector and WebAssembly. */
-const portableOfTier = [portable[0]!, ...atNight(...portable.slice(1))];
-const withProcesses = [[fixture("processes"), "TestOkEnds"]];
+const lab = ["examples/go-lab/raft", "TestBasicAgree2B", "TestPersist12C"];
+const plain = [fixture("logging"), "TestWorkers", "TestLeavesHarmlessGoroutines"];
+const sleeping = [fixture("outcomes"), "TestSleepsAnHour"];
+const withProcesses = [fixture("processes"), "TestOkEnds"];
+const labWithProcesses = ["examples/go-lab/processes", "TestElections3A"];
+const realServer = ["examples/hashicorp-raft", "TestClusterPartitions"];
 /** The field with this server's role has an unusual name. */
 const withOwnRaft = [fixture("cluster"), "TestClusterPartitions"];
-const onlyWithoutRace = [
-  ["examples/go-lab/processes", "TestElections3A"],
-  ["examples/hashicorp-raft", "TestClusterPartitions"],
-];
 
-describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
-  const argsOf = ([directory, ...tests]: string[]) => ["--go", fileOf(directory!), ...tests];
+const argsOf = ([directory, ...tests]: string[]) => ["--go", fileOf(directory!), ...tests];
+const onEngine = (engine: string) => (engine === "wasm" ? wasm : []);
 
-  describe.each([
-    [[], [...portable, ...withProcesses, ...onlyWithoutRace]],
-    [["-r"], [...portableOfTier, ...atNight(...withProcesses)]],
-    [wasm, [...portableOfTier, ...atNight(["examples/go-lab/processes", "TestElections3A"])]],
-  ])("with %j", (mode, subjects) => {
-    it.for(subjects)("has a clean run: %s", async (subject) => {
-      expect(await run([...argsOf(subject), ...mode])).toEqual(clean);
+describe.runIf(has("go", "linux"))("a correct Go package", () => {
+  describe.each(engines)("on %s", (engine) => {
+    it.for([plain, sleeping, labWithProcesses])("has a clean run: %s", async (subject) => {
+      expect(await run([...argsOf(subject), ...onEngine(engine)])).toEqual(clean);
     });
   });
 
-  it.for([[], ...atNight(["-r"])])(
-    "with its own Raft is only asked for its role: %#",
-    async (mode) => {
-      const lines = [
-        "raft-stress: not checking Raft's invariants, because no role was found in Server",
-        expect.stringMatching(/ --go-names \S*,Role=FIELD,/),
-      ];
-      expect(await run([...argsOf(withOwnRaft), ...mode])).toEqual({ ...clean, lines });
-    },
-  );
+  it.for([lab, withProcesses, realServer])("has a clean run: %s", async (subject) => {
+    expect(await run(argsOf(subject))).toEqual(clean);
+  });
 
-  // The last package sleeps for minutes, which it would do in real time.
-  it.for(portable.slice(0, 2))(
-    "has a clean run as WebAssembly with -r: %s",
-    { tags: "nightly" },
-    async (subject) => {
-      expect(await run([...argsOf(subject), ...wasm, "-r"])).toEqual(clean);
-    },
-  );
+  it("has a clean run as WebAssembly", async () => {
+    expect(await run([...argsOf(lab), ...wasm])).toEqual(clean);
+  });
 
-  it.for([[], ...atNight(["-r"], wasm)])(
-    "shows the findings of go vet, and only those: %#",
-    async (mode) => {
-      const cwd = project({
-        "go.mod": "module example.org/c\ngo 1.23\n",
-        "c_test.go":
-          'package c\nimport "testing"\nfunc TestC(t *testing.T) { t.Logf("%d", "x") }\n',
-        "untested/untested.go": "package untested\n",
-      });
+  it.runIf(has("cc")).for([
+    { subject: lab, engine: "native" },
+    { subject: plain, engine: "native" },
+    { subject: withProcesses, engine: "native" },
+    { subject: plain, engine: "wasm" },
+  ])("has a clean run with -r on $engine: $subject.0", async ({ subject, engine }) => {
+    expect(await run([...argsOf(subject), ...onEngine(engine), "-r"])).toEqual(clean);
+  });
+
+  it("with its own Raft is only asked for its role", async () => {
+    const lines = [
+      "raft-stress: not checking Raft's invariants, because no role was found in Server",
+      expect.stringMatching(/ --go-names \S*,Role=FIELD,/),
+    ];
+    expect(await run(argsOf(withOwnRaft))).toEqual({ ...clean, lines });
+  });
+
+  describe("shows the findings of go vet, and only those", () => {
+    const cwd = project({
+      "go.mod": "module example.org/c\ngo 1.23\n",
+      "c_test.go": 'package c\nimport "testing"\nfunc TestC(t *testing.T) { t.Logf("%d", "x") }\n',
+      "untested/untested.go": "package untested\n",
+    });
+    const findings = [
+      expect.stringMatching(/c_test\.go:3:\d+: .* wrong type string$/),
+      expect.stringMatching(/^raft-stress: .* go vet/),
+    ];
+    const vetted = async (...mode: string[]) => {
       const noPass = ", but no pass: status 74";
-      const { lines, ...result } = await run(["--go", "./...", ...mode], cwd, noPass);
+      const { lines, exitCode } = await run(["--go", "./...", ...mode], cwd, noPass);
+      expect(exitCode).toBe(74);
       // Some versions of Go print the name of the package first.
-      expect(lines.filter((line) => !/^# \[?example\.org\/c\b/.test(line))).toEqual([
-        expect.stringMatching(/c_test\.go:3:\d+: .* wrong type string$/),
-        expect.stringMatching(/^raft-stress: go test fails on the findings of go vet; /),
-      ]);
-      expect(result.exitCode).toBe(74);
-      expect(await run(["--go", "./...", "-vet=off", ...mode], cwd)).toEqual(clean);
-    },
-  );
+      return lines.filter((line) => !/^# \[?example\.org\/c\b/.test(line));
+    };
+
+    it.for(engines)("on %s, unless vet is off", async (engine) => {
+      expect(await vetted(...onEngine(engine))).toEqual(findings);
+      expect(await run(["--go", "./...", "-vet=off", ...onEngine(engine)], cwd)).toEqual(clean);
+    });
+
+    it.runIf(has("cc"))("with -r", async () => {
+      expect(await vetted("-r")).toEqual(findings);
+    });
+  });
 
   it("does not pass if a package has only a TestMain, which fails", async () => {
     const cwd = project({

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
@@ -58,7 +58,7 @@ func TestOrder(t *testing.T) {
 func TestKey(t *testing.T) { os.WriteFile("key", nil, 0o600); t.Fail() }
 `;
 
-describe.runIf(has("linux", "go")).each(enginesOfTier)("on %s", (engine) => {
+describe.runIf(has("linux", "go")).each(engines)("on %s", (engine) => {
   const files = { "go.mod": goMod("a"), "a_test.go": usesFiles, source: "", built: "" };
   const cwd = project({ ...files, "broken/b.go": "package b\nvar x = missing\n" });
   const builtAfter = (seconds: number) => {

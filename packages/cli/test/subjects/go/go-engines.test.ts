@@ -6,60 +6,74 @@ import { fileURLToPath } from "node:url";
 import { compileTests, GoRunner } from "@raft-stress/go";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { runLimitMs } from "../../../../engine/src/run/runner.ts";
 import { describeStopPosition } from "../../../../go/src/verdict/stopped.ts";
-import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
-import { logsIn, newDirectory, runLines, start, until } from "../../support/command.ts";
+import { logsIn, newDirectory, runLines, until } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
+import { execute } from "../../support/in-process.ts";
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const outcomes = path("../../../../go/test/fixtures/outcomes");
+
+const directory = project({
+  "go.mod": "module busy\n\ngo 1.21\n",
+  "busy_test.go": `package busy
+    import "testing"
+    var done bool
+    func wait() { println("waits"); for !done {} }
+    func TestBusy(t *testing.T) { go wait(); select {} }`,
+  "clock_test.go": `package busy
+    import ("sync"; "testing"; "time")
+    func TestMorning(t *testing.T) { if time.Now().UTC().Hour() != 9 { t.Fail() } }
+    func TestRelay(t *testing.T) {
+      defer time.AfterFunc(time.Second, func() { t.Error("too slow") }).Stop()
+      var group sync.WaitGroup
+      for i := 0; i < 2; i++ {
+        group.Add(1)
+        go func() {
+          defer group.Done()
+          var own sync.Mutex
+          for n := 0; n < 300000; n++ { own.Lock(); own.Unlock() }
+        }()
+      }
+      group.Wait()
+    }`,
+});
 
 describe.runIf(has("go"))("the engines of --go", () => {
   it("finds a deadlock as WebAssembly, and replays it on that engine", async () => {
     const cwd = newDirectory();
     const args = ["--go", outcomes, "--engine", "wasm", "TestDeadlock", "-n", "1", "-o", "logs"];
-    const { stdout } = await start([...args, "--stats"], { cwd });
+    const { stdout } = await execute([...args, "--stats"], { cwd });
     expect(stdout).toMatch(/\ndeadlock: .* in\s+outcomes\.TestDeadlock\s/);
     expect(stdout).toMatch(/replay: .* --engine wasm /);
     const log = join(cwd, "logs", logsIn(join(cwd, "logs"))[0]!);
     expect(readFileSync(log, "utf8")).toMatch(
       /\nengine: wasm\ngo: go1\.\S+ js\/wasm\nsimulation: [\da-f]{8}\n/,
     );
-    expect((await start(["replay", log], { cwd })).stdout).toContain("The same run as in the log");
+    expect((await execute(["replay", log], { cwd })).stdout).toContain("The same run as in the log");
   });
 
   it.each(["native", "wasm"])(
     "runs no other goroutine during a file operation: %s",
     async (engine) => {
       const args = ["--go", outcomes, "--engine", engine, "--schedules", "in-turn", "-n", "1"];
-      const { stdout } = await start([...args, "TestReadsInOneStep"], { cwd: newDirectory() });
+      const { stdout } = await execute([...args, "TestReadsInOneStep"], { cwd: newDirectory() });
       expect(stdout).toContain("1 passed, 0 failed");
     },
   );
 
   it("takes little virtual time for the scheduler's work on WebAssembly", async () => {
-    const cwd = project({
-      "go.mod": "module relay\n\ngo 1.21\n",
-      "relay_test.go": `package relay
-        import ("sync"; "testing"; "time")
-        func TestRelay(t *testing.T) {
-          defer time.AfterFunc(time.Second, func() { t.Error("too slow") }).Stop()
-          var group sync.WaitGroup
-          for i := 0; i < 2; i++ {
-            group.Add(1)
-            go func() {
-              defer group.Done()
-              var own sync.Mutex
-              for n := 0; n < 300000; n++ { own.Lock(); own.Unlock() }
-            }()
-          }
-          group.Wait()
-        }`,
-    });
-    const options = "--engine wasm --schedules plain --fast-machine -n 4 --seed 1 --json -";
-    const { stdout } = await start(["--go", ".", ...options.split(" ")], { cwd });
+    const options = "--engine wasm --schedules plain --fast-machine -n 4 -p 1 --seed 1 --json -";
+    const { stdout } = await execute(["--go", directory, "TestRelay", ...options.split(" ")]);
     expect(Math.max(...runLines(stdout).map(({ seconds }) => seconds))).toBeLessThan(0.02);
+  });
+
+  it("survives a stall before Go's library has started on WebAssembly", async () => {
+    const stalls = ["--start-time", "9:05", "--schedules", "stalls", "-n", `${scaled(20)}`];
+    const args = ["--go", directory, "TestMorning", "--engine", "wasm", "-p", "1", ...stalls];
+    expect((await execute(args)).exitCode).toBe(0);
   });
 
   it.runIf(has("linux"))("takes the descriptor 400 for no shared file", async () => {
@@ -70,25 +84,17 @@ describe.runIf(has("go"))("the engines of --go", () => {
         func TestReopen(t *testing.T) { t.Fatal(os.OpenFile("/proc/self/fd/400", os.O_RDWR, 0)) }`,
     });
     const args = ["--go", ".", "-n", "1", "--explain-budget", "0", "--no-report"];
-    const { stdout } = await start(args, { cwd });
+    const { stdout } = await execute(args, { cwd });
     expect(stdout).toContain("0 passed, 1 failed");
     expect(stdout).not.toContain("A failed run wrote to");
   });
 
   it("lets time pass during file operations on WebAssembly", async () => {
     const args = ["--go", outcomes, "--engine", "wasm", "-n", "1", "TestWritesUntilATimerEnds"];
-    expect((await start(args, { cwd: newDirectory() })).stdout).toContain("1 passed, 0 failed");
+    expect((await execute(args, { cwd: newDirectory() })).stdout).toContain("1 passed, 0 failed");
   });
 
   it("says where a busy loop is when it stops a run on WebAssembly", async () => {
-    const directory = project({
-      "go.mod": "module busy\n\ngo 1.21\n",
-      "busy_test.go": `package busy
-        import "testing"
-        var done bool
-        func wait() { println("waits"); for !done {} }
-        func TestBusy(t *testing.T) { go wait(); select {} }`,
-    });
     const tests = await compileTests({ directory, tags: undefined, engine: "wasm" });
     const runner = new GoRunner({
       tests,
@@ -119,29 +125,17 @@ describe.runIf(has("go"))("the engines of --go", () => {
       );
   });
 
-  it("runs a lab as WebAssembly, and checks its invariants", async () => {
-    const lab = `${faultyLab()}/raft`;
-    const run = async (BUG: string, ...tests: string[]) => {
-      const args = ["--go", lab, "--engine", "wasm", ...tests, "-n", "3", "--json", "-"];
-      return runLines((await start(args, { env: { BUG } })).stdout);
-    };
-    const correct = await run("none", "TestReElection2A", "TestPersist12C");
-    expect(correct.map(({ outcome }) => outcome)).toEqual(Array(6).fill("pass"));
-    const faulty = await run("two-votes", "TestManyElections2A");
-    expect(faulty.map(({ property }) => property)).toContain("One Vote per Term");
-  });
-
-  it("does not take another run for a fix", { tags: "nightly" }, async () => {
+  it("does not take another run for a fix", async () => {
     const cwd = newDirectory();
-    const args = ["--go", outcomes, "--engine", "wasm", "TestSleepsAnHour", "-n", "1", "-a"];
-    const { stdout } = await start([...args, "--json", "-"], { cwd });
+    const args = ["--go", directory, "--engine", "wasm", "TestMorning", "-n", "1", "-a"];
+    const { stdout } = await execute([...args, "--start-time", "9:05", "--json", "-"], { cwd });
     const failed = readFileSync(join(cwd, runLines(stdout)[0]!.log!), "utf8")
       .replace("outcome: pass", "outcome: fail\ncause: no leader")
       .replace(/trace hash: .*/, "trace hash: 0123456789abcdef");
     const replay = async (text: string, ...more: string[]) => {
       const file = join(newDirectory(), "changed.log");
       writeFileSync(file, text);
-      const replayed = await start(["replay", file, ...more], { cwd });
+      const replayed = await execute(["replay", file, ...more], { cwd });
       return /^.* in the log.*/m.exec(replayed.stdout)?.[0];
     };
     expect(await replay(failed)).toMatch(

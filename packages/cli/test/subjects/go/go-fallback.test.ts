@@ -14,9 +14,10 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { asOnMac, newDirectory, start } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
-import { fileOf } from "../../support/rafts.ts";
+import { standalone } from "../../support/standalone.ts";
+import { execute } from "../../support/in-process.ts";
 
-const small = fileOf("packages/cli/test/fixtures/go-select/b");
+const small = join(standalone("packages/cli/test/fixtures/go-select"), "b");
 
 /** A module with a program, whose tests may start it. */
 const withProgram = project({
@@ -36,7 +37,9 @@ const onlyForLinux = project({
 });
 
 const run = (folder: string, env: Record<string, string | undefined>, ...args: string[]) =>
-  start(["--go", folder, "-n", "1", ...args], { env });
+  execute(["--go", folder, "-n", "1", ...args], { env });
+const runOnMac = (folder: string, ...args: string[]) =>
+  start(["--go", folder, "-n", "1", ...args], { env: asOnMac });
 
 /** Returns the variable for a Go that is this one, but for one file of its library. */
 async function goWith(file: string, change: (text: string) => string) {
@@ -84,7 +87,7 @@ describe.runIf(canRun)("--go without the native engine", () => {
     expect(stdout).toMatch(/ virtual clock (.*\n)+2 passed, 0 failed$/);
   });
 
-  it("uses WebAssembly if the changed library crashes", { tags: "nightly" }, async () => {
+  it("uses WebAssembly if the changed library crashes", async () => {
     const crash = '//go:build faketime\n\npackage testing\n\nfunc init() { panic("new") }\n';
     const { stdout, stderr } = await run(small, await goWith("testing/new.go", () => crash));
     expect(stderr).toMatch(/run as WebAssembly, .* lists no tests/);
@@ -101,14 +104,14 @@ describe.runIf(canRun)("--go without the native engine", () => {
 
   it("tells the user of a Mac what is lost, and how to get it", async () => {
     const advice = "use Linux in Docker, a VM or WSL \\(see raft-stress help platforms\\)$";
-    const wasm = await run(small, asOnMac);
+    const wasm = await runOnMac(small);
     expect(wasm.stderr).toMatch(new RegExp(`as WebAssembly, .* no debugger.*${advice}`, "m"));
     expect(wasm.exitCode).toBe(0);
     const docker = /in Docker:\n {2}docker compose -f \S+ run .* linux raft-stress .*--go /;
     expect(wasm.stderr).not.toMatch(docker);
-    const native = await run(small, asOnMac, "--engine", "native");
+    const native = await runOnMac(small, "--engine", "native");
     expect(native).toMatchObject({ exitCode: 3, stderr: expect.stringMatching(docker) });
-    const real = await run(onlyForLinux, asOnMac, "-coverprofile", "cover.out");
+    const real = await runOnMac(onlyForLinux, "-coverprofile", "cover.out");
     expect(real.stderr).toMatch(new RegExp(`real time, so no invariant is .*${advice}`, "m"));
     expect(real.stderr).toContain("needs the virtual clock; missing or incomplete: cover.out");
     expect(real.stderr).toMatch(docker);

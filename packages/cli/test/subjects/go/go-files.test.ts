@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier, repetition } from "../../../../../scripts/tiers.mjs";
+import { engines, scaled } from "../../../../../scripts/test-parameters.mjs";
 import {
   bin,
   environment,
@@ -29,7 +29,7 @@ function stateOf(path: string): unknown {
 const squeezed = (text: string) => text.replaceAll(/\s+/g, " ");
 
 describe.runIf(has("go", "linux", "coreutils", "tar", "setpriv"))("random file operations", () => {
-  const count = repetition({ usual: 8, nightly: 200 });
+  const count = scaled(8);
   const seeds = Array.from({ length: count }, (_, seed) => seed);
   const declarations = seeds.map(
     (seed) => `func TestGo${seed}(t *testing.T) { run(t, ${seed}, goOperations) }
@@ -61,7 +61,7 @@ describe.runIf(has("go", "linux", "coreutils", "tar", "setpriv"))("random file o
     expect(await run("sh", "-ec", record, binary, ...tests)).toMatchObject({ exitCode: 0 });
 
     const before = stateOf(checkout);
-    for (const engine of enginesOfTier) {
+    for (const engine of engines) {
       const args = ["--go", ".", "-n", "3", "-p", "2", "--engine", engine, "-o", newDirectory()];
       const { stdout, stderr } = await run(process.execPath, bin, ...args, "--json", "-");
       // The tests skip themselves in the first run, in which they share a process.
@@ -165,7 +165,7 @@ describe.runIf(has("go", "linux"))("the checkout", () => {
     expect(stateOf(cwd)).toEqual(before);
   });
 
-  it.each(enginesOfTier)("does not pass a test that looks for that file, on %s", async (engine) => {
+  it.each(engines)("does not pass a test that looks for that file, on %s", async (engine) => {
     fs.writeFileSync(join(cwd, "debug.txt"), "");
     fs.truncateSync(join(cwd, "debug.txt"), 2 ** 31);
     for (const test of ["TestLists", "TestOpens"]) {
@@ -183,24 +183,20 @@ describe.runIf(has("go", "linux"))("the checkout", () => {
     expect(stdout).toContain("12 passed, 0 failed");
   });
 
-  it("is changed in real time only if the user asks for that clock", {
-    tags: "nightly",
-  }, async () => {
+  it("is not changed by a package that needs real time, nor by its replay", async () => {
     const { cwd, output, stress } = writingProject({
       "b_test.go":
         'package a\nimport ("io"; "runtime/pprof")\n' +
         "func init() { pprof.StartCPUProfile(io.Discard) }",
     });
     const before = stateOf(cwd);
-    const { stdout, stderr } = await stress(["TestFail", "-n", "4", "-p", "2", "--json", "-"]);
+    const { stdout, stderr } = await stress(["TestFail", "-n", "3", "-p", "2", "--json", "-"]);
     expect(stderr).toContain("the tests run in real time");
     const reasons = runLines(stdout).map(({ reason }) => reason);
-    expect(reasons).toEqual(Array(4).fill(expect.stringContaining(`in ${cwd}`)));
+    expect(reasons).toEqual(Array(3).fill(expect.stringContaining(`in ${cwd}`)));
     const replay = await start(["replay", output, "-n", "2", "-o", newDirectory()], { cwd });
     expect(replay.exitCode).toBe(1);
     expect(stateOf(cwd)).toEqual(before);
-    await stress(["TestChange", "-n", "1", "--clock", "real"]);
-    expect(fs.readFileSync(join(cwd, "testdata/wal"), "utf8")).toBe("new");
   });
 });
 

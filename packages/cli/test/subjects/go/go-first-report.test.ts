@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 
 const fixture = fileURLToPath(new URL("../../../../go/test/fixtures/reports", import.meta.url));
 const logOf = (stdout: string) => /^ {2}log: +(.*)/m.exec(stdout)![1]!;
 
-describe.runIf(has("go")).each(enginesOfTier)("the first report on %s", (engine) => {
+describe.runIf(has("go")).each(engines)("the first report on %s", (engine) => {
   async function run(...args: readonly string[]) {
     const output = join(newDirectory(), "logs");
     const common = ["-p", "1", "--no-report", "-o", output];

@@ -11,7 +11,6 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
@@ -26,8 +25,9 @@ import {
 } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
+import { standalone } from "../../support/standalone.ts";
 
-const habits = fileURLToPath(new URL("../../../../go/test/fixtures/habits", import.meta.url));
+const habits = standalone("packages/go/test/fixtures/habits");
 const withGoFlags = (flags: string) => ({ GOFLAGS: `${process.env.GOFLAGS ?? ""} ${flags}` });
 
 /** Runs each test once, in the module. `results`: the reason of each test, or its outcome. */

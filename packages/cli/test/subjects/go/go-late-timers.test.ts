@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { engines, scaled } from "../../../../../scripts/test-parameters.mjs";
 import { newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { fileOf } from "../../support/rafts.ts";
+import { standalone } from "../../support/standalone.ts";
 
-const cwd = fileOf("packages/go/test/fixtures/late-timers");
+const cwd = standalone("packages/go/test/fixtures/late-timers");
 const lines = readFileSync(join(cwd, "late_test.go"), "utf8").split("\n");
 const tests = ["Sleep", "Timer", "Ticker", "Callback", "Context", "Deadline"].map(
   (kind) => `Test${kind}`,
@@ -15,9 +15,9 @@ const tests = ["Sleep", "Timer", "Ticker", "Callback", "Context", "Deadline"].ma
 const placeOf = (test: string) =>
   `late_test.go:${lines.findIndex((line) => line.endsWith(`// sets ${test}`)) + 1}`;
 
-describe.runIf(has("go")).each(enginesOfTier)("a late timer on %s", (engine) => {
+describe.runIf(has("go")).each(engines)("a late timer on %s", (engine) => {
   const run = (...args: string[]) =>
-    execute(["--go", ".", "--engine", engine, "-o", newDirectory(), ...args], { cwd });
+    execute(["--go", ".", "--engine", engine, "-p", "1", "-o", newDirectory(), ...args], { cwd });
   const outcomes = async (...args: string[]) =>
     runLines((await run(...args, "--json", "-")).stdout).map(({ outcome }) => outcome);
 
@@ -30,9 +30,20 @@ describe.runIf(has("go")).each(enginesOfTier)("a late timer on %s", (engine) => 
     expect(await lateBy("3ms")).toEqual(tests.map(() => "fail"));
   });
 
-  it("is found by default, and proven", async () => {
-    const { stdout } = await run("TestSleep", "-n", "30", "-x", "--explain-budget", "1h");
-    expect(stdout.replaceAll(/\s+/g, " ")).toMatch(
+  it("is found by default, proven, and counted in the delay that orders the causes", async () => {
+    const search = ["-n", "30", "--explain-budget", "1h", "--json", "-"];
+    const { stdout } = await run("TestSleep", "TestWithoutMargin", ...search);
+    const [overtaken, late] = JSON.parse(stdout.split("\n").at(-1)!).causes;
+    expect(overtaken).toMatchObject({
+      headline: expect.stringContaining("overtaken"),
+      neededDelayMs: 0,
+    });
+    expect(overtaken.report).not.toContain("delay in total");
+    expect(late.neededDelayMs).toBeGreaterThanOrEqual(1.9);
+    expect(late.neededDelayMs).toBeLessThanOrEqual(5);
+    const report = late.report.replaceAll(/\s+/g, " ");
+    expect(report).toContain("delay in total");
+    expect(report).toMatch(
       new RegExp(`20 of 20 runs if the timer set at ${placeOf("TestSleep")} is \\d+ ms late`),
     );
   });
@@ -42,13 +53,13 @@ describe.runIf(has("go")).each(enginesOfTier)("a late timer on %s", (engine) => 
   });
 
   it("keeps Go's guarantees, and its run repeats", async () => {
-    const args = ["Rule", "-n", "20", "--schedules", "stalls", "--check-determinism"];
-    expect(await outcomes(...args)).toEqual(Array(60).fill("pass"));
+    const args = ["Rule", "-n", `${scaled(10)}`, "--schedules", "stalls", "--check-determinism"];
+    expect(await outcomes(...args)).toEqual(Array(3 * scaled(10)).fill("pass"));
   });
 
-  it.each(["0", "1"])("fires before a later one, with asynctimerchan=%s", async (setting) => {
+  // The package has asynctimerchan=0.
+  it.each([{}, { GODEBUG: "asynctimerchan=1" }])("fires before a later one: %j", async (env) => {
     const args = ["--go", ".", "TestEarlierFiresFirst", "--engine", engine, "-n", "20"];
-    const env = { GODEBUG: `asynctimerchan=${setting}` };
     const { stdout } = await execute([...args, "--schedules", "stalls"], { cwd, env });
     expect(stdout).toContain("20 passed, 0 failed");
   });
@@ -73,20 +84,5 @@ describe.runIf(has("go")).each(enginesOfTier)("a late timer on %s", (engine) => 
     const none = ["-n", "20", "--max-stall", "0", "--schedules", "stalls"];
     expect(await outcomes("TestSleep", ...none)).toEqual(Array(20).fill("pass"));
     expect(await outcomes("TestWithoutMargin", ...none)).toContain("fail");
-  });
-
-  it("counts towards the delay that a cause needs, which orders the causes", {
-    tags: "nightly",
-  }, async () => {
-    const tests = ["TestMarginOf15ms", "TestWithoutMargin"];
-    const { stdout } = await run(...tests, "-n", "20", "--explain-budget", "1h", "--json", "-");
-    const { causes } = JSON.parse(stdout.trim().split("\n").at(-1)!);
-    expect(causes[0]).toMatchObject({
-      headline: expect.stringMatching(/overtaken/),
-      neededDelayMs: 0,
-    });
-    expect(causes[0].report).toContain("This failure needs no injected delay.");
-    expect(causes[1].neededDelayMs).toBeGreaterThanOrEqual(10);
-    expect(causes[1].neededDelayMs).toBeLessThanOrEqual(25);
   });
 });

@@ -168,9 +168,7 @@ describe.runIf(has("linux", "go"))("--go", () => {
   });
 
   describe.runIf(has("cc"))("with -r", () => {
-    it("takes a run that hangs for a failure, and keeps the detector", {
-      tags: "nightly",
-    }, async () => {
+    it("takes a run that hangs for a failure, and keeps the detector", async () => {
       const { stdout } = await run(["TestHangOrRace", "-r", "-n", "4", "--json", "-"]);
       const runs = runLines(stdout) as readonly { outcome: string; kind?: string }[];
       expect(new Set(runs.map(({ kind }) => kind))).toEqual(new Set(["race", "timeout"]));

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { atNight, repetition } from "../../../../../scripts/tiers.mjs";
+import { engines, scaled } from "../../../../../scripts/test-parameters.mjs";
 import { logsIn, newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { fileOf } from "../../support/rafts.ts";
@@ -65,7 +65,7 @@ function labWithLogging(seed: number, added: readonly string[] = statements): st
 
 async function runs(directory: string, args: readonly string[]) {
   const cwd = newDirectory();
-  const all = ["--go", directory, ...args, "--seed", "1", "--json", "-", "-a", "-o", "."];
+  const all = ["--go", directory, ...args, "--seed", "1", "-p", "1", "--json", "-", "-a", "-o", "."];
   const { stdout, stderr } = await execute(all, { cwd });
   const lines = runLines(stdout);
   expect(lines.length, stderr).toBeGreaterThan(0);
@@ -77,78 +77,75 @@ async function runs(directory: string, args: readonly string[]) {
   };
 }
 
-describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], ...atNight([["--engine", "wasm"]])])(
-  "logging with %j",
-  (mode) => {
-    it.each(repetition({ usual: [1], nightly: [1, 2] }))(
-      "leaves a lab's runs alone, seed %i",
-      { tags: mode.length === 0 ? "ci" : "nightly" },
-      async (seed) => {
-        const long = mode.length === 0 ? ["TestFigure8Unreliable2C", "TestRandomWeather2X"] : [];
-        const args = [
-          "TestReElection2A",
-          "TestPersist12C",
-          "TestBackup2B",
-          ...long,
-          "-n",
-          repetition({ usual: mode.length === 0 ? "2" : "1", nightly: "4" }),
-          ...mode,
-        ];
-        const logged = await runs(join(labWithLogging(seed), "raft"), args);
-        expect(logged.output).toContain("added");
-        expect(logged.results).toEqual((await runs(fileOf("examples/go-lab/raft"), args)).results);
-      },
-    );
+const fixture = fileOf("packages/go/test/fixtures/logging");
+const outcomes = async (...args: string[]) =>
+  (await runs(fixture, args)).results.map(({ outcome }) => outcome);
 
-    if (mode[0] !== "-r")
-      it("leaves the runs of a lab with processes alone", { tags: "nightly" }, async () => {
-        const args = ["TestRestarts3C", "-n", repetition({ usual: "1", nightly: "2" }), ...mode];
-        const logged = await runs(join(labWithLogging(1), "processes"), args);
-        expect(logged.output).toContain("added");
-        // It has the same imports, whose initialisation is part of a server's run.
-        const plain = await runs(join(labWithLogging(1, []), "processes"), args);
-        expect(logged.results).toEqual(plain.results);
-      });
+/** Defines the tests that apply with and without the race detector. */
+function testPackage(mode: readonly string[], count: number): void {
+  it("leaves a package's runs alone when -v turns it on", async () => {
+    const args = ["TestWorkers", "-n", `${count}`, ...mode];
+    const logged = await runs(fixture, [...args, "-v"]);
+    expect(logged.output).toContain("worker");
+    expect(logged.results).toEqual((await runs(fixture, args)).results);
+    expect(logged.results[0]!.outcome).toBe("pass");
+  });
 
-    const fixture = fileOf("packages/go/test/fixtures/logging");
-    const outcomes = async (...args: string[]) =>
-      (await runs(fixture, [...args, ...mode])).results.map(({ outcome }) => outcome);
+  it("does not hide a deadlock in a String method", async () => {
+    expect(await outcomes("TestReadLockTwice", "-n", "100", "-x", ...mode)).toContain("stuck");
+  });
 
-    it("leaves a package's runs alone when -v turns it on", async () => {
-      const args = ["TestWorkers", "-n", mode.length === 0 ? "8" : "2", ...mode];
-      const logged = await runs(fixture, [...args, "-v"]);
-      expect(logged.output).toContain("worker");
-      expect(logged.results).toEqual((await runs(fixture, args)).results);
-      expect(logged.results[0]!.outcome).toBe("pass");
-    });
+  it("fails a test whose goroutine uses it after its end, as go test -count does", async () => {
+    const args = ["--go", fixture, "TestLate*", "-n", "10", "-p", "1", "--json", "-", ...mode];
+    const { stdout } = await execute(args);
+    expect(stdout).toContain("Log in goroutine after TestLateLog has completed");
+    expect(stdout).toContain("Log in goroutine after TestLateLogAfterSleep has completed");
+    expect(stdout).toContain("in goroutine after TestLateError has completed");
+  });
+}
 
-    it("does not hide a deadlock in a String method", async () => {
-      expect(await outcomes("TestReadLockTwice", "-n", "100", "-x")).toContain("stuck");
-    });
+describe.runIf(has("go", "linux")).each(engines)("logging on %s", (engine) => {
+  const mode = ["--engine", engine];
+  const seeds = Array.from({ length: scaled(1) }, (_, i) => i + 1);
 
-    it("fails a test whose goroutine uses it after its end, as go test -count does", async () => {
-      const args = ["--go", fixture, "TestLate*", "-n", "20", "--json", "-", ...mode];
-      const { stdout } = await execute(args);
-      expect(stdout).toContain("Log in goroutine after TestLateLog has completed");
-      expect(stdout).toContain("Log in goroutine after TestLateLogAfterSleep has completed");
-      expect(stdout).toContain("in goroutine after TestLateError has completed");
-    });
+  it.each(seeds)("leaves a lab's runs alone, seed %i", async (seed) => {
+    const short = ["TestReElection2A", "TestPersist12C", "TestBackup2B"];
+    const args = [...short, "TestFigure8Unreliable2C", "TestRandomWeather2X", "-n", "1", ...mode];
+    const logged = await runs(join(labWithLogging(seed), "raft"), args);
+    expect(logged.output).toContain("added");
+    expect(logged.results).toEqual((await runs(fileOf("examples/go-lab/raft"), args)).results);
+  });
 
-    if (mode.length === 0)
-      it("lets time pass in a loop that only prints", async () => {
-        expect(await outcomes("TestOnlyPrints", "TestClockSystemCalls", "-n", "1")).toEqual([
-          "pass",
-          "pass",
-        ]);
-      });
+  it("leaves the runs of a lab with processes alone", async () => {
+    const args = ["TestRestarts3C", "-n", "1", ...mode];
+    const logged = await runs(join(labWithLogging(1), "processes"), args);
+    expect(logged.output).toContain("added");
+    // It has the same imports, whose initialisation is part of a server's run.
+    const plain = await runs(join(labWithLogging(1, []), "processes"), args);
+    expect(logged.results).toEqual(plain.results);
+  });
 
-    if (mode[0] === "-r")
-      it("neither hides nor invents a data race", async () => {
-        const always = ["TestRaceAroundLogging", "TestRaceInArgument"];
-        expect(await outcomes(...always, "-n", "2")).toEqual(Array(4).fill("fail"));
-        // go test -race finds this one in only 80 to 90% of its runs.
-        expect(await outcomes("TestRaceWithEndOfTest", "-n", "10")).toContain("fail");
-        expect(await outcomes("TestLogAfterSubtest", "-n", "40")).not.toContain("fail");
-      });
-  },
-);
+  testPackage(mode, scaled(8));
+
+  it("lets time pass in a loop that only prints", async () => {
+    expect(await outcomes("TestOnlyPrints", "-n", "1", ...mode)).toEqual(["pass"]);
+  });
+});
+
+describe.runIf(has("go", "linux"))("the clock", () => {
+  it("can be read with system calls", async () => {
+    expect(await outcomes("TestClockSystemCalls", "-n", "1")).toEqual(["pass"]);
+  });
+});
+
+describe.runIf(has("go", "cc", "linux"))("logging with -r", () => {
+  testPackage(["-r"], scaled(2));
+
+  it("neither hides nor invents a data race", async () => {
+    const always = ["TestRaceAroundLogging", "TestRaceInArgument"];
+    expect(await outcomes(...always, "-n", "2", "-r")).toEqual(Array(4).fill("fail"));
+    // go test -race finds this one in only 80 to 90% of its runs.
+    expect(await outcomes("TestRaceWithEndOfTest", "-n", "10", "-x", "-r")).toContain("fail");
+    expect(await outcomes("TestLogAfterSubtest", "-n", "40", "-r")).not.toContain("fail");
+  });
+});

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { fileOf } from "../../support/rafts.ts";
@@ -12,7 +12,7 @@ const pollingLines = readFileSync(join(cwd, "polling_test.go"), "utf8")
   .split("\n")
   .flatMap((line, i) => (line.endsWith("// polls") ? `polling_test.go:${i + 1}` : []));
 
-describe.runIf(has("go")).each(enginesOfTier)("on %s, a loop", (engine) => {
+describe.runIf(has("go")).each(engines)("on %s, a loop", (engine) => {
   const run = (...args: string[]) =>
     execute(["--go", ".", "--engine", engine, "--schedules", "plain", ...args], { cwd });
 

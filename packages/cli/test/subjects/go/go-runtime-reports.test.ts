@@ -1,7 +1,7 @@
 // What reports make of the runtime's own goroutines, timers and panics.
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
@@ -99,7 +99,7 @@ func TestStuckHolder(t *testing.T) { behind(func() { <-make(chan int) }) }
 func TestStuckOnOwnLock(t *testing.T) { go tick(); shared.use(func() { shared.use(nil) }) }`,
 });
 
-describe.runIf(has("linux", "go")).each(enginesOfTier)("on %s", (engine) => {
+describe.runIf(has("linux", "go")).each(engines)("on %s", (engine) => {
   const run = async (...args: string[]) =>
     (await execute(["--go", ".", "--engine", engine, "-p", "1", ...args], { cwd })).stdout;
 

@@ -6,9 +6,9 @@ import { has } from "../../../../../scripts/programs.mjs";
 import { newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
-import { fileOf } from "../../support/rafts.ts";
+import { standalone } from "../../support/standalone.ts";
 
-const module = fileOf("packages/cli/test/fixtures/go-select");
+const module = standalone("packages/cli/test/fixtures/go-select");
 
 async function outcomes(folder: string, ...args: readonly string[]) {
   const all = ["--go", join(module, folder), "-n", "1", "--json", "-", ...args];

@@ -1,9 +1,10 @@
-import { spawnSync } from "node:child_process";
 import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { execa } from "execa";
+import { beforeEach, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { engines, scaled } from "../../../../../scripts/test-parameters.mjs";
+import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { fileOf } from "../../support/rafts.ts";
@@ -11,9 +12,13 @@ import { fileOf } from "../../support/rafts.ts";
 const fixture = fileOf("packages/go/test/fixtures/test-order");
 const squeezed = (text: string) => text.replaceAll(/\s+/g, " ");
 
-describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
-  const run = (args: string[], cwd = fixture) =>
-    execute(["--go", ".", "--engine", engine, "-o", newDirectory(), ...args], { cwd });
+describe.runIf(has("go")).each(engines)("on %s", (engine) => {
+  let cwd: string;
+  beforeEach(() => {
+    cwd = copyToEdit(fixture);
+  });
+  const run = (args: string[]) =>
+    execute(["--go", ".", "--engine", engine, "-p", "1", "-o", newDirectory(), ...args], { cwd });
   const runsOf = async (...args: string[]) =>
     runLines((await run([...args, "--json", "-"])).stdout);
   const failedTests = async (...args: string[]) => {
@@ -42,7 +47,7 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
 
     it("a test has the same run beside others as alone, so no failure needs an order", async () => {
       const tests = ["TestIdle", "TestDice", "TestOvertaken", "TestAdd"];
-      const runs = await runsOf(...tests, "-shuffle=on", "-n", "24", "--seed", "1");
+      const runs = await runsOf(...tests, "-shuffle=on", "-n", `${scaled(12)}`, "--seed", "1");
       const failed = runs.filter(({ outcome }) => outcome === "fail");
       expect(new Set(failed.map(({ test }) => test))).toEqual(new Set(tests.slice(1, 3)));
       expect(failed.filter(({ replay }) => /--test-order|--shuffle/.test(replay!))).toEqual([]);
@@ -56,18 +61,19 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
     });
 
     it("-shuffle=N has the order that go test has with that seed", async () => {
-      for (const flag of ["-shuffle=1", "-shuffle=2", "-shuffle=3"]) {
-        const args = ["-run=Quorum|Grow", flag];
-        const { status } = spawnSync("go", ["test", "-count=1", ...args], { cwd: fixture });
-        expect(await failedTests(...args, "-n", "1")).toEqual(status === 0 ? [] : ["TestQuorum"]);
+      const binary = join(newDirectory(), "order.test");
+      await execa("go", ["test", "-c", "-vet=off", "-o", binary], { cwd });
+      for (const seed of [1, 2, 3]) {
+        const flags = (prefix: string) => [`${prefix}run=Quorum|Grow`, `${prefix}shuffle=${seed}`];
+        const { failed } = await execa(binary, flags("-test."), { reject: false });
+        expect(await failedTests(...flags("-"), "-n", "1")).toEqual(failed ? ["TestQuorum"] : []);
       }
     });
 
     it("does not call a failure gone while a second test causes it", async () => {
-      const [cwd, logs] = [newDirectory(), newDirectory()];
-      cpSync(fixture, cwd, { recursive: true });
+      const logs = newDirectory();
       const options = ["-n", "1", "--explain-budget", "1h", "-o", logs];
-      const { stdout } = await run(["Example_servers", "TestShrink", "TestGrow", ...options], cwd);
+      const { stdout } = await run(["Example_servers", "TestShrink", "TestGrow", ...options]);
       const named = /if (Test\w+) starts before it/.exec(stdout)![1];
       const file = join(cwd, "order_test.go");
       const body = new RegExp(`(?<=${named}\\(.*\\{ )servers = \\d`);
@@ -94,11 +100,10 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
     });
 
     it("names the test that interferes, replays the pair, and checks its fix", async () => {
-      const [cwd, logs] = [newDirectory(), newDirectory()];
-      cpSync(fixture, cwd, { recursive: true });
+      const logs = newDirectory();
       const tests = ["TestQuorum", "TestAdd", "TestIdle", "TestGrow"];
       const options = ["-shuffle=on", "-n", "10", "--explain-budget", "1h", "-o", logs];
-      const report = squeezed((await run([...tests, ...options], cwd)).stdout);
+      const report = squeezed((await run([...tests, ...options])).stdout);
       expect(report).toContain("20 of 20 runs if TestGrow starts before it, and in 0 of 20 alone");
       expect(report).toContain("wrote servers = 5");
       const replayed = await execute(["replay", join(logs, "TestQuorum_shortest.log")], { cwd });
@@ -130,12 +135,10 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
   });
 
   it("each of several packages has its own orders", async () => {
-    const cwd = newDirectory();
-    cpSync(fixture, cwd, { recursive: true });
     cpSync(join(fixture, "order_test.go"), join(cwd, "other/order_test.go"));
     const failedWith = async (...args: string[]) => {
       const tests = ["-run", "Quorum|Add|Grow|Find", "-n", "6", "--json", "-"];
-      const runs = runLines((await run(["./other", ...tests, ...args], cwd)).stdout);
+      const runs = runLines((await run(["./other", ...tests, ...args])).stdout);
       expect(runs).toHaveLength(48);
       for (const { replay } of runs.filter(({ cause }) => cause?.includes("wrong quorum")))
         expect(replay).toMatch(/--test-order \S*TestGrow\S*,TestQuorum /);

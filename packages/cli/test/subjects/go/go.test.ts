@@ -4,15 +4,15 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { atNight } from "../../../../../scripts/tiers.mjs";
 import { newDirectory, printed, runLines, start } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
+import { execute } from "../../support/in-process.ts";
+import { standalone } from "../../support/standalone.ts";
 
-const lab = fileURLToPath(new URL("../../fixtures/go-lab", import.meta.url));
+const lab = standalone("packages/cli/test/fixtures/go-lab");
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
 
 interface GoRun {
@@ -37,7 +37,7 @@ function labCopy(): string {
 
 function go(args: readonly string[], options: { readonly cwd?: string } = {}) {
   // The virtual clock is tested in virtual-go.test.ts.
-  return start([...args, ...(args.includes("--go") ? ["--clock", "real"] : [])], options);
+  return execute([...args, ...(args.includes("--go") ? ["--clock", "real"] : [])], options);
 }
 
 describe.runIf(has("go", "ps"))("--go", () => {
@@ -258,13 +258,9 @@ describe.runIf(has("go", "ps"))("--go", () => {
   });
 
   it("stops at Ctrl-C, and leaves no process behind", async () => {
-    const child = go(["--go", lab, "TestHang2B", "-n", "20", "-p", "8", "--slow", "300ms"]);
-    await new Promise((resolve) =>
-      child.stderr.on(
-        "data",
-        (data) => String(data).includes("still running") && resolve(undefined),
-      ),
-    );
+    const runs = ["TestHang2B", "-n", "20", "-p", "8", "--slow", "300ms"];
+    const child = start(["--go", lab, "--clock", "real", ...runs]);
+    await printed(child, /still running/);
     child.kill("SIGINT");
     const { exitCode, stdout } = await child;
     expect(exitCode).toBe(130);
@@ -302,11 +298,11 @@ it.runIf(has("go", "linux"))(
 // The race detector needs a C compiler. Without one, Go turns cgo off.
 const hasRaceDetector = has("go", "cc");
 
-it.skipIf(!hasRaceDetector).each(["virtual", ...atNight("real")])(
+it.skipIf(!hasRaceDetector).each(["virtual", "real"])(
   "--race reports data races with both positions on the %s clock",
   async (clock) => {
     const args = ["--go", lab, "TestRace2C", "2A", "--race", "-n", "2", "--json", "-"];
-    const { stdout, exitCode } = await start([...args, "--clock", clock]);
+    const { stdout, exitCode } = await execute([...args, "--clock", clock]);
     expect(Boolean(runLines(stdout)[0]?.traceHash)).toBe(clock === "virtual");
     expect(exitCode).toBe(1);
     expect(stdout).not.toContain("the test also fails");
@@ -327,27 +323,26 @@ it.skipIf(!hasRaceDetector).each(["virtual", ...atNight("real")])(
 
 it.runIf(has("go"))("--race is refused without cgo", async () => {
   const options = { env: { CGO_ENABLED: "0" } };
-  const { stderr, exitCode } = await start(["--go", lab, "2A", "-r", "-n", "1"], options);
+  const { stderr, exitCode } = await execute(["--go", lab, "2A", "-r", "-n", "1"], options);
   expect(stderr).toContain("--race needs cgo: install a C compiler");
   expect(exitCode).toBe(3);
 });
 
 describe("without --go", () => {
   it.runIf(has("go"))("the package of the current directory is tested", async () => {
-    const cwd = join(labCopy(), "lab");
-    const { stdout, exitCode } = await start(["2A", "-count=1", "-short"], { cwd });
+    const { stdout, exitCode } = await execute(["2A", "-count=1", "-short"], { cwd: lab });
     expect(stdout).toContain(" · --go ");
     expect(exitCode).toBe(0);
   });
 
   it.runIf(has("go"))("a path selects the Go package", async () => {
-    const { stdout, exitCode } = await start(["2A", lab, "-count=1", "-short"]);
+    const { stdout, exitCode } = await execute(["2A", lab, "-count=1", "-short"]);
     expect(stdout).toContain(" · --go ");
     expect(exitCode).toBe(0);
   });
 
   it("a missing Go tool is reported", async () => {
-    const { stderr, exitCode } = await start(["--go", lab], { env: { PATH: newDirectory() } });
+    const { stderr, exitCode } = await execute(["--go", lab], { env: { PATH: newDirectory() } });
     expect(stderr).toBe("raft-stress: --go needs the Go tool, and there is no 'go' on the PATH");
     expect(exitCode).toBe(3);
   });

@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import {
   bin,
   environment,
@@ -15,6 +16,8 @@ import {
   start,
 } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
+import { execute } from "../../support/in-process.ts";
+import { standalone } from "../../support/standalone.ts";
 
 const hasGo = has("go");
 const outcomes = fileURLToPath(new URL("../../../../go/test/fixtures/outcomes", import.meta.url));
@@ -47,7 +50,7 @@ describe.skipIf(!hasGo)("--go on the virtual clock", () => {
       "logs",
       "-q",
     ];
-    const { stdout, exitCode } = await start(args, { cwd });
+    const { stdout, exitCode } = await execute(args, { cwd });
     expect(exitCode).toBe(1);
     const runs = runLines(stdout) as unknown as readonly {
       readonly test: string;
@@ -102,22 +105,23 @@ describe.skipIf(!hasGo)("--go on the virtual clock", () => {
     expect(existsSync(join(logOf("TestFiles").replace(/log$/, "artifacts"), "left-by-a-run"))).toBe(
       true,
     );
-    const replayed = await start(["replay", logOf("TestFails")], { cwd });
+    const replayed = await execute(["replay", logOf("TestFails")], { cwd });
     expect(replayed.stdout).toMatch(
       /\nThe same run as in the log: trace hash [0-9a-f]{16}, \d+ events\n/,
     );
     expect(replayed.stdout).toMatch(/\n0 passed, 1 failed$/);
   });
 
-  it.runIf(has("linux"))("passes what passes on a real machine", { tags: "nightly" }, async () => {
-    const args = ["--go", join(outcomes, "../machine"), "-p", "4", "--json", "-"];
+  it.runIf(has("linux"))("passes what passes on a real machine", async () => {
+    const args = ["--go", standalone("packages/go/test/fixtures/machine"), "-p", "2", "--json", "-"];
     const options = { env: { MACHINE_MODE: "given", MACHINE_SIZE: "small" } };
-    const real = await start([...args, "-n", "1", "--clock", "real"], options);
-    const virtual = await start([...args, "-n", "4", "--check-determinism"], options);
+    const real = await execute([...args, "-n", "1", "--clock", "real"], options);
+    const count = scaled(2);
+    const virtual = await execute([...args, "-n", `${count}`, "--check-determinism"], options);
     const runs = runLines(virtual.stdout);
     expect(runs.filter(({ outcome }) => outcome !== "pass")).toEqual([]);
     expect([real.exitCode, virtual.exitCode]).toEqual([0, 0]);
-    expect(runs).toHaveLength(4 * runLines(real.stdout).length);
+    expect(runs).toHaveLength(count * runLines(real.stdout).length);
     for (const { test, traceHash } of runs)
       expect(Boolean(traceHash), test).toBe(!test.startsWith("TestReal"));
     expect(virtual.stderr).toMatch(/compiling again for real time, because TestReal/);
@@ -153,7 +157,7 @@ func TestPrints(t *testing.T) { t.Fatal(text) }
     });
     for (const text of ["the old text", "the new text"]) {
       writeFileSync(join(cwd, "text"), text);
-      const { stdout } = await start(["--go", "TestPrints", "-n", "1"], {
+      const { stdout } = await execute(["--go", "TestPrints", "-n", "1"], {
         cwd,
       });
       expect(stdout).toContain(text);
@@ -200,7 +204,7 @@ import "${path}"
 func TestServers(t *testing.T) { t.Fatal(labrpc.Servers, "servers") }
 `,
     });
-    const { stdout } = await start(["--go", "src/raft", "-n", "1"], { cwd });
+    const { stdout } = await execute(["--go", "src/raft", "-n", "1"], { cwd });
     expect(stdout).toContain("raft_test.go:6: 3 servers");
   });
 
@@ -234,7 +238,7 @@ func TestWrong(t *testing.T)   { work(t, 200*time.Millisecond, "wrong value") }
 `,
     });
     const args = ["--go", ".", "-n", "1", "--json", "-"];
-    const { stdout } = await start(args, { cwd });
+    const { stdout } = await execute(args, { cwd });
     expect(runLines(stdout).map(({ test, outcome }) => `${test} ${outcome}`)).toEqual([
       "TestInTime pass",
       "TestTooLate fail",
@@ -266,14 +270,14 @@ func TestPolls(t *testing.T) {
 }
 `,
     });
-    const run = (name: string) => start(["--go", ".", name, "-n", "1"], { cwd });
+    const run = (name: string) => execute(["--go", ".", name, "-n", "1"], { cwd });
     const [good, bad] = [await run("TestParts/Good_(+1)"), await run("TestParts/Bad")];
     expect(lastLine(good.stdout)).toBe("1 passed, 0 failed, but no pass: status 74");
     expect(lastLine(bad.stdout)).toBe("0 passed, 1 failed");
     for (const { stderr } of [good, bad])
       expect(stderr).toMatch(/parts_test\.go:10:\d+: .* %d .*\n.* fails on the findings of go vet/);
 
-    const polls = await start(["--go", ".", "TestPolls", "-n", "1", "-T", "5s"], { cwd });
+    const polls = await execute(["--go", ".", "TestPolls", "-n", "1", "-T", "5s"], { cwd });
     expect(polls.stdout).toMatch(
       /\nstill running after 5s of virtual time .* in parts\.TestPolls\s/,
     );

@@ -42,9 +42,7 @@ function compare(trials: Trials) {
   return failsMoreOften(trials, control.with({ slowLines: "a.go:1=0" }), control);
 }
 
-it("equal rates are evidence in under 1 of 200 experiments, and unequal ones are", {
-  tags: "ci",
-}, async () => {
+it("equal rates are evidence in under 1 of 200 experiments, and unequal ones are", async () => {
   const evidence = async (rate: number, slowRate: number, experiments: number) => {
     let count = 0;
     for (let i = 0; i < experiments; i++) {

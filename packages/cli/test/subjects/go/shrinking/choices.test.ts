@@ -1,78 +1,67 @@
 // Tests the experiment on the order of maps and the cases of selects, with real Go tests.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { compileTests, GoRunner, type Variation } from "@raft-stress/go";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
-import { atNight, enginesOfTier } from "../../../../../../scripts/tiers.mjs";
+import { engines, sample } from "../../../../../../scripts/test-parameters.mjs";
 import { newDirectory } from "../../../support/command.ts";
 import { unhurried } from "../../../support/flaky.ts";
 import { execute } from "../../../support/in-process.ts";
+import { standalone } from "../../../support/standalone.ts";
 
-const directory = fileURLToPath(
-  new URL("../../../../../go/test/fixtures/proofs/module/choices", import.meta.url),
-);
+const directory = join(standalone("packages/go/test/fixtures/proofs"), "module/choices");
 const source = readFileSync(join(directory, "choices_test.go"), "utf8").split("\n");
 const lineOf = (comment: string) => 1 + source.findIndex((line) => line.endsWith(`// ${comment}`));
 const placeOf = (comment: string) => `choices_test.go:${lineOf(comment)}`;
 const oneLine = (text: string) => text.replaceAll(/\s+/g, " ");
 
-describe.runIf(has("linux", "go")).each(enginesOfTier)("on the engine %s", (engine) => {
-  async function proofsOf(tests: readonly string[], ...options: string[]) {
-    const args = ["--go", directory, "--engine", engine, "-n", "40", "--seed", "1", "--no-report"];
-    const { stdout } = await execute([...args, ...tests, ...options, "--json", "-"], {
-      env: unhurried,
-    });
-    return JSON.parse(stdout.trim().split("\n").at(-1)!).proofs;
-  }
+describe.runIf(has("linux", "go")).each(engines)("on the engine %s", (engine) => {
+  const args = ["--go", directory, "--engine", engine, "-n", "2000", "-x", "-p", "1"];
+  const proofsIn = (json: string) => JSON.parse(json.trim().split("\n").at(-1)!).proofs;
+  const proofsOf = async (test: string) =>
+    proofsIn((await execute([...args, test, "--json", "-"], { env: unhurried })).stdout);
 
-  it("a report names the loop, and its log repeats the failure", async () => {
+  it("a report names the loops that matter, and its log repeats the failure", async () => {
     const cwd = newDirectory();
-    const args = ["--go", directory, "--engine", engine, "TestSmallMap", "-n", "200", "-x"];
-    const { stdout } = await execute([...args, "--seed", "1", "-o", "out"], {
-      cwd,
-      env: unhurried,
-    });
-    const sentence = `the failure depends on the order of map iteration at ${placeOf("lists")}: `;
-    expect(oneLine(stdout)).toContain(sentence);
-    expect(stdout).toMatch(new RegExp(`next: .* --code \\d+@${placeOf("lists")}`));
+    const files = ["-o", "out", "--json", "runs"];
+    const { stdout } = await execute([...args, "TestTwoLoops", ...files], { cwd, env: unhurried });
+    const places = [placeOf("lists again"), placeOf("lists")];
+    const lines = places.map((place) => ({ place: expect.stringContaining(place) }));
+    expect(proofsIn(readFileSync(join(cwd, "runs"), "utf8"))).toMatchObject([
+      { type: "choice", lines, control: { failed: 0 } },
+    ]);
+    const phrase = `map iteration at ${places.join(" and ")}: `;
+    expect(oneLine(stdout)).toContain(phrase);
+    expect(stdout).toMatch(new RegExp(`next: .* --code \\S*\\d+@${placeOf("lists")}`));
     const [, log] = /^ {2}log: +(\S+)/m.exec(stdout)!;
-    expect(readFileSync(join(cwd, log!), "utf8")).toContain(sentence);
+    expect(readFileSync(join(cwd, log!), "utf8")).toContain(phrase);
     expect((await execute(["replay", log!], { cwd })).stdout).toContain("0 passed, 1 failed");
   });
 
   it.each([
-    { test: "TestLargeMap", comments: ["lists"], text: "Go iterates over a map" },
-    ...atNight({
-      test: "TestTwoLoops",
-      comments: ["lists again", "lists"],
-      text: "Go iterates over a map",
-    }),
-    { test: "TestCancelled", comments: ["awaits"], text: "Go took `case <-ctx.Done()` at random" },
-  ])("$test has a proof with only the lines that matter", async ({ test, comments, text }) => {
-    const lines = comments.map((comment) => ({
-      place: expect.stringContaining(placeOf(comment)),
-      text: expect.stringContaining(text),
-    }));
-    expect(await proofsOf([test])).toMatchObject([
+    { test: "TestLargeMap", comment: "lists", text: "Go iterates over a map" },
+    { test: "TestCancelled", comment: "awaits", text: "Go took `case <-ctx.Done()` at random" },
+  ])("$test has a proof with only the line that matters", async ({ test, comment, text }) => {
+    const place = expect.stringContaining(placeOf(comment));
+    const lines = [{ place, text: expect.stringContaining(text) }];
+    expect(await proofsOf(test)).toMatchObject([
       { type: "choice", lines, control: { failed: 0 } },
     ]);
   });
 
-  it("a select that needs a delay is named with the slow line", { tags: "nightly" }, async () => {
-    const [proof] = await proofsOf(["TestLateAndCancelled"], "-n", "2000", "-x");
+  it("a select that needs a delay is named with the slow line", async () => {
+    const [proof] = await proofsOf("TestLateAndCancelled");
     expect(proof.sentence).toMatch(
       /ms late.*; with that delay, the failure depends on which ready/,
     );
     expect(proof.lines.at(-1).place).toContain(placeOf("awaits"));
   });
 
-  it("no choice is blamed for a race, for bad luck or for a plain mistake", {
-    tags: "nightly",
-  }, async () => {
-    const proofs = await proofsOf(["TestUnrelated*"]);
-    expect(proofs).toHaveLength(3);
+  const unrelated = ["TestUnrelatedOrder", "TestUnrelatedChaos", "TestUnrelatedMistake"];
+  it.each(sample(unrelated, 1))("no choice is blamed in %s", async (test) => {
+    const proofs = await proofsOf(test);
+    expect(proofs).toHaveLength(1);
     expect(JSON.stringify(proofs)).not.toMatch(/order of map|ready case/);
   });
 

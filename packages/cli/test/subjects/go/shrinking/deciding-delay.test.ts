@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
+import { engines } from "../../../../../../scripts/test-parameters.mjs";
 import { newDirectory } from "../../../support/command.ts";
 import { execute } from "../../../support/in-process.ts";
 
@@ -12,10 +13,7 @@ async function answerToNext(report: string): Promise<string> {
   return (await execute(question.split(" "), { cwd })).stdout;
 }
 
-describe.runIf(has("go", "linux"))("the deciding delay on native", () => testsOn("native"));
-describe.runIf(has("go"))("the deciding delay on wasm", { tags: "nightly" }, () => testsOn("wasm"));
-
-function testsOn(engine: string): void {
+describe.runIf(has("go", "linux")).each(engines)("the deciding delay on %s", (engine) => {
   async function report(budget: string, ...args: readonly string[]) {
     const runs = ["--engine", engine, "--seed", "1", "-n", "100", "--bail", "-p", "1"];
     const output = ["--explain-budget", budget, "-o", join(newDirectory(), "logs")];
@@ -58,4 +56,4 @@ function testsOn(engine: string): void {
     expect(text).toContain("in 0 of 20 otherwise; runs counted as hanging after 2s");
     expect(text).toContain("node.go:38 n.isUp.Load() is false");
   });
-}
+});

@@ -1,39 +1,18 @@
-// Tests the proofs of flaky Go tests with the other builds of Go's library, and in a lab.
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+// Tests the proofs of flaky Go tests with the race detector, under synctest, and in a lab.
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
 import { copyToEdit } from "../../../../../go/test/support/go-directories.ts";
-import { newDirectory } from "../../../support/command.ts";
-import { atWill, flaky, placeOf, runFlaky, unhurried } from "../../../support/flaky.ts";
+import { atWill, placeOf, runFlaky, unhurried } from "../../../support/flaky.ts";
 import { execute } from "../../../support/in-process.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
 const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken by the others`);
 const firstFailure = ["-n", "100", "-x"];
 
-describe.runIf(has("linux", "go"))("a proof", { tags: "nightly" }, () => {
-  it("is found as WebAssembly", async () => {
-    // It cannot run a package that starts programs.
-    const cwd = newDirectory();
-    cpSync(flaky, cwd, { recursive: true, filter: (path) => !path.endsWith("child_test.go") });
-    const args = ["--go", ".", "TestTickets", ...firstFailure, "--engine", "wasm"];
-    const { stdout } = await execute(args, { cwd, env: unhurried });
-    expect(stdout.replaceAll(/\s+/g, " ")).toContain(uses);
-    // A stall before Go's library has started must not crash the test.
-    const stalls = [
-      "TestHour",
-      "--start-time",
-      "9:05",
-      "--schedules",
-      "stalls",
-      "--engine",
-      "wasm",
-    ];
-    expect((await execute(["--go", ".", ...stalls], { cwd })).exitCode).toBe(0);
-  });
-
+describe.runIf(has("linux", "go"))("a proof", () => {
   it.runIf(has("cc"))("is found with the race detector", async () => {
     expect((await runFlaky(["TestTickets", ...firstFailure, "-r"])).text).toContain(uses);
   });
@@ -56,7 +35,7 @@ describe.runIf(has("linux", "go"))("a proof", { tags: "nightly" }, () => {
     writeFileSync(file, faulty);
     const locationOf = (code: string) =>
       `replication.go:${faulty.slice(0, faulty.indexOf(code)).split("\n").length}`;
-    const args = ["--go", "raft", "TestReElection2A", ...firstFailure];
+    const args = ["--go", "raft", "TestReElection2A", "-p", "1", ...firstFailure];
     const { stdout } = await execute(args, { cwd, env: unhurried });
     const text = stdout.replaceAll(/\s+/g, " ");
     // The term must change between the go statement and the lock. Either end of that gap is right.

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
-import { atNight } from "../../../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../../../scripts/test-parameters.mjs";
 import { logsIn, newDirectory, runLines } from "../../../support/command.ts";
 import { atWill, flaky, placeOf, runFlaky, unhurried } from "../../../support/flaky.ts";
 import { execute } from "../../../support/in-process.ts";
@@ -79,20 +79,16 @@ describe.runIf(has("linux", "go"))("a proof", () => {
   });
 
   it.each([
-    ["TestPages", atWill(overtaken)],
     ["TestDeadline", / 20 of 20 runs if the goroutine at flaky_test.go:\d+ is 10 ms late/],
     [
       "TestHour",
       / 20 of 20 runs if the test starts from 23:00:00.000 to 23:59:59.999 UTC, and in 0 of 20 /,
     ],
-    ...atNight(
-      ["TestInChild", atWill(overtaken)],
-      [
-        "TestListens --schedules starts",
-        atWill(`the goroutine from ${placeOf("starts")} starts 2 ms late`),
-      ],
-      ["TestDice", /\d+ of 20 new runs fail this way even if no goroutine is ever preempted/],
-    ),
+    ["TestInChild", atWill(overtaken)],
+    [
+      "TestListens --schedules starts",
+      atWill(`the goroutine from ${placeOf("starts")} starts 2 ms late`),
+    ],
   ])("is found for %s", async (test, sentence) => {
     expect((await runFlaky([...test.split(" "), "-n", "400", "-x"])).text).toMatch(sentence);
   });
@@ -107,11 +103,12 @@ describe.runIf(has("linux", "go"))("a proof", () => {
   });
 
   it("has only the schedules that the user has chosen", async () => {
-    const runs = ["-n", "40", "--schedules"];
-    expect(await failures("TestPages", ...runs, "in-turn")).toBe(0);
-    expect(await failures("TestPages", ...runs, "plain")).toBeGreaterThan(0);
-    expect(await failures("TestDeadline", "TestHour", ...runs, "plain,locks,points")).toBe(0);
-    expect(await failures("TestCount", ...runs, "stalls")).toBeGreaterThan(0);
+    const all = ["-n", `${scaled(20)}`, "--schedules"];
+    const first = ["-n", "40", "-x", "--schedules"];
+    expect(await failures("TestPages", ...all, "in-turn")).toBe(0);
+    expect(await failures("TestPages", ...first, "plain")).toBe(1);
+    expect(await failures("TestDeadline", "TestHour", ...all, "plain,locks,points")).toBe(0);
+    expect(await failures("TestCount", ...first, "stalls")).toBe(1);
     expect(await failures("TestHour", "-n", "2", "--start-time", "23:30")).toBe(2);
   });
 });

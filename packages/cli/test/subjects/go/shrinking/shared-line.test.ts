@@ -36,7 +36,7 @@ const otherBug = `package office_test
 import ("math/rand"; "testing")
 
 func TestDice(t *testing.T) {
-	if rand.Intn(50) == 0 { t.Fatal("unlucky") }
+	if rand.Intn(20) == 0 { t.Fatal("unlucky") }
 }
 `;
 
@@ -48,7 +48,7 @@ it.runIf(has("linux", "go"))("the causes that one slow line provokes share a rep
     "office/office_test.go": testOf("office"),
     "office/dice_test.go": otherBug,
   });
-  const args = "--go ./... -n 200 --seed 1 --json runs --junit junit.xml".split(" ");
+  const args = "--go ./... -n 60 --seed 1 --json runs --junit junit.xml".split(" ");
   const { stdout, exitCode } = await execute(args, { cwd, env: unhurried });
   const read = (file: string) => readFileSync(join(cwd, file), "utf8").trim();
   const summary = JSON.parse(read("runs").split("\n").at(-1)!);
@@ -56,6 +56,7 @@ it.runIf(has("linux", "go"))("the causes that one slow line provokes share a rep
 
   const reported = causes.filter(({ symptomOf }) => !symptomOf).map(({ cause }) => cause);
   expect(reported).toEqual([expect.stringMatching(/lost a page/), "dice_test.go:6: unlucky"]);
+  expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/unlucky .* even if no goroutine is ever preempted/);
   expect(stdout).toContain("experiments point to printer/printer.go:10 for 7 more failures:");
   expect(stdout.match(/^ +- .* page \[\d+ runs? of \S+\.TestPages\]$/gm)).toHaveLength(7);
 

@@ -1,20 +1,21 @@
 // A proof names only what matters, and says how much it matters.
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
+import { sample } from "../../../../../../scripts/test-parameters.mjs";
 import { newDirectory, start, until } from "../../../support/command.ts";
 import { unhurried } from "../../../support/flaky.ts";
 import { type ExecutionOptions, execute } from "../../../support/in-process.ts";
+import { standalone } from "../../../support/standalone.ts";
 
-const fixtures = fileURLToPath(new URL("../../../../../go/test/fixtures/proofs", import.meta.url));
+const fixtures = standalone("packages/go/test/fixtures/proofs");
 const source = readFileSync(join(fixtures, "module/something/something_test.go"), "utf8");
 const placeOf = (comment: string) =>
   `something_test.go:${1 + source.split("\n").findIndex((line) => line.endsWith(`// ${comment}`))}`;
 
 async function run(name: string, args: readonly string[], options: ExecutionOptions = {}) {
-  const go = ["--go", join(fixtures, "module", name)];
+  const go = ["--go", join(fixtures, "module", name), "-p", "1"];
   const result = await execute([...go, ...args], { env: unhurried, ...options });
   return { ...result, text: result.stdout.replaceAll(/\s+/g, " ") };
 }
@@ -24,9 +25,7 @@ const isNative = () => has("linux", "go");
 describe.runIf(isNative())("a proof", () => {
   const first = ["-n", "400", "-x"];
 
-  it("names the go statement if running in turn is the bad order", {
-    tags: "nightly",
-  }, async () => {
+  it("names the go statement if running in turn is the bad order", async () => {
     expect((await run("something", ["TestStopsEarly", ...first])).text).toMatch(
       new RegExp(
         "fails in (\\d+) of \\1 runs if no goroutine is ever preempted, and in 0 of 20 " +
@@ -54,27 +53,51 @@ describe.runIf(isNative())("a proof", () => {
     expect(text).not.toMatch(/unrelated|try:/);
   });
 
-  it("is made for the most frequent cause, and does not promise a fix by itself", {
-    tags: "nightly",
-  }, async () => {
-    const { text } = await run("something", ["TestRareCauses", "TestSlowAndFrequent", "-n", "80"]);
-    expect(text).toContain(`if the goroutine at ${placeOf("saves")} is overtaken`);
-    expect(text).toMatch(/fixed: +\S+ replay --check-fix /);
-    expect(text).toMatch(/\d more causes?: \S+ rare/);
+  it("can have long stalls, and the summary says that they are short", async () => {
+    const usual = await run("something", ["TestPatient", "-n", "30"]);
+    expect(usual.text).toMatch(/Try delays of over .* --max-stall 1000ms/);
+    const { text } = await run("something", ["TestPatient", ...first, "--max-stall", "1000ms"]);
+    expect(text).toMatch(/20 of 20 runs if the goroutine \S+ \S+ (is|starts) 100 ms late/);
   });
 
-  it("has its code with -trimpath", { tags: "nightly" }, async () => {
-    const env = { ...unhurried, GOFLAGS: "-trimpath" };
-    const { text, stderr } = await run("something", ["TestSlowAndFrequent", ...first], { env });
-    expect(text).toMatch(/lead \d: .*isSaved\.Store\(true\)/);
-    expect(stderr).toContain("-trimpath in GOFLAGS is ignored");
+  it("says how its delays add up", async () => {
+    const { text } = await run("something", ["TestManyDelays", ...first]);
+    expect(text).toMatch(/200 times, \d+ ms/);
   });
 
-  it("is checked at its line after an edit has moved that, and not after its removal", {
-    tags: "nightly",
-  }, async () => {
-    const { text } = await run("something", ["TestSlowAndFrequent", ...first, "--stats"]);
-    const [, slow] = /--slow-lines (\S+)/.exec(text)!;
+  it("reaches a late visit of a busy line", async () => {
+    const args = ["TestAfterBusyLine", "-n", "40", "--schedules", "Stalls"];
+    const { text } = await run("something", args, { env: {} });
+    expect(Number(/(\d+) failed$/.exec(text)![1])).toBeGreaterThanOrEqual(5);
+  });
+
+  it("is not needed to say why a test is slow", async () => {
+    expect((await run("something", ["TestWorksUntilTimer", "-n", "1"])).text).toMatch(
+      /TestWorksUntilTimer takes \S+ s of CPU time for 0.1 s .* --clock real/,
+    );
+  });
+});
+
+describe.runIf(isNative())("the proof of the most frequent cause", () => {
+  let search: Awaited<ReturnType<typeof run>>;
+  beforeAll(async () => {
+    const args = ["TestRareCauses", "TestSlowAndFrequent", "-n", "30", "--stats"];
+    search = await run("something", args, { env: { ...unhurried, GOFLAGS: "-trimpath" } });
+  });
+
+  it("is made before the others, and does not promise a fix by itself", () => {
+    expect(search.text).toContain(`if the goroutine at ${placeOf("saves")} is overtaken`);
+    expect(search.text).toMatch(/fixed: +\S+ replay --check-fix /);
+    expect(search.text).toMatch(/\d more causes?: \S+ rare/);
+  });
+
+  it("has its code with -trimpath", () => {
+    expect(search.text).toMatch(/lead \d: .*isSaved\.Store\(true\)/);
+    expect(search.stderr).toContain("-trimpath in GOFLAGS is ignored");
+  });
+
+  it("is checked at its line after an edit has moved that, and not after its removal", async () => {
+    const [, slow] = /--slow-lines (\S+)/.exec(search.text)!;
     const cwd = newDirectory();
     cpSync(fixtures, cwd, { recursive: true });
     const check = (edited: string) => {
@@ -95,79 +118,65 @@ describe.runIf(isNative())("a proof", () => {
     expect(changed.stdout).toContain("has been changed or removed");
     expect(changed.exitCode).not.toBe(0);
   });
-
-  it("can have long stalls, and the summary says that they are short", async () => {
-    const usual = await run("something", ["TestPatient", "-n", "30"]);
-    expect(usual.text).toMatch(/Try delays of over .* --max-stall 1000ms/);
-    const { text } = await run("something", ["TestPatient", ...first, "--max-stall", "1000ms"]);
-    expect(text).toMatch(/20 of 20 runs if the goroutine \S+ \S+ (is|starts) 100 ms late/);
-  });
-
-  it("reaches a late visit of a busy line", async () => {
-    const args = ["TestAfterBusyLine", "-n", "40", "--schedules", "Stalls"];
-    const { text } = await run("something", args, { env: {} });
-    expect(Number(/(\d+) failed$/.exec(text)![1])).toBeGreaterThanOrEqual(5);
-  });
-
-  it("is not needed to say why a test is slow", async () => {
-    expect((await run("something", ["TestWorksUntilTimer", "-n", "1"])).text).toMatch(
-      /TestWorksUntilTimer takes \S+ s of CPU time for 0.1 s .* --clock real/,
-    );
-  });
 });
 
 describe.runIf(isNative())("a search", () => {
-  it("ends at Ctrl-C with all reports, and goes on where it has stopped", {
-    tags: "nightly",
-  }, async () => {
+  it("ends at Ctrl-C with all reports, and goes on where it has stopped", async () => {
     const cwd = newDirectory();
-    const env = { ...unhurried, EXECUTIONS: join(cwd, "executions") };
-    const executions = () => readFileSync(env.EXECUTIONS, "utf8").length;
+    const [EXECUTIONS, EXECUTION_LIMIT] = [join(cwd, "executions"), join(cwd, "limit")];
+    const env = { ...unhurried, EXECUTIONS, EXECUTION_LIMIT };
+    const executions = () => readFileSync(EXECUTIONS, "utf8").length;
     const count = async (args: readonly string[]) => {
-      writeFileSync(env.EXECUTIONS, "");
+      writeFileSync(EXECUTIONS, "");
       const ended = await execute(args, { cwd, env });
       return { executions: executions(), note: /note: .*/.exec(ended.stdout)![0] };
     };
-    writeFileSync(env.EXECUTIONS, "");
-    const args = ["--go", join(fixtures, "module/nothing"), "TestInputManyLines", "-n", "200"];
+    writeFileSync(EXECUTIONS, "");
+    // The two limits have the same length, so that reading them takes the same virtual time.
+    writeFileSync(EXECUTION_LIMIT, "0070");
+    const args = ["--go", join(fixtures, "module/nothing"), "TestInputRare", "-n", "200"];
     const files = ["-x", "--schedules", "plain", "-o", "out", "--junit", "junit.xml", "--report"];
-    const command = start([...args, ...files, "-p", "16"], { cwd, env });
-    await until(() => existsSync(join(cwd, "out/report.html")));
+    const command = start([...args, ...files, "-p", "1"], { cwd, env });
+    await until(() => command.exitCode !== null || executions() >= 70);
     // If the command were killed now, these would be there.
-    expect(readFileSync(join(cwd, "junit.xml"), "utf8")).toContain("many values");
-    const before = executions();
-    await until(() => executions() > before + 150);
+    expect(existsSync(join(cwd, "out/report.html"))).toBe(true);
+    expect(readFileSync(join(cwd, "junit.xml"), "utf8")).toContain("unlucky");
     command.kill("SIGINT");
+    writeFileSync(EXECUTION_LIMIT, "9999");
     const { stdout, stderr, exitCode } = await command;
     expect(exitCode).toBe(130);
     expect(stderr).not.toContain("Warning");
     expect(readFileSync(join(cwd, "junit.xml"), "utf8").match(/<testsuites/g)).toHaveLength(1);
     const [, log] = /^ {2}resume: .* replay (\S+) --explain-budget \S+$/m.exec(stdout)!;
-    const continued = await count(["replay", log!, "-o", "continued", "-p", "2"]);
+    const continued = await count(["replay", log!, "-o", "continued", "-p", "1"]);
     cpSync(join(cwd, log!), join(cwd, "copy.log"));
-    const anew = await count(["replay", "copy.log", "-o", "anew", "-p", "2"]);
+    const anew = await count(["replay", "copy.log", "-o", "anew", "-p", "1"]);
+    console.log(continued, anew);
     expect(continued.note).toBe(anew.note);
-    expect(continued.executions).toBeLessThan(anew.executions - 50);
+    expect(continued.executions).toBeLessThan(anew.executions - 20);
     expect(readdirSync(join(cwd, "anew")).join()).not.toContain(".trials");
   });
 });
 
-// PROOF_SEEDS=3 PROOF_KINDS=all tries more cases.
 describe.runIf(isNative())("where there is nothing to prove", () => {
-  const { PROOF_SEEDS = "1", PROOF_KINDS } = process.env;
+  const tests = readFileSync(join(fixtures, "module/nothing/nothing_test.go"), "utf8").match(
+    /(?<=^func )Test\w+/gm,
+  )!;
   const mix = ["", "in-turn", "plain", "locks", "points", "starts", "stalls", "slow-line", "times"];
-  const groups = PROOF_KINDS ? ["TestClock*", "TestInput*", "TestWord"] : ["TestClock*"];
+  const sweep = [1, 2, 3].flatMap((seed) =>
+    mix.flatMap((kind, i) => {
+      const options = ["--seed", `${seed}${i}`, ...(kind ? ["--schedules", kind] : [])];
+      return tests.map((test) => [test, ...options]);
+    }),
+  );
 
-  it("at most 1 in 200 searches proves something", { tags: "nightly" }, async () => {
+  it("at most 1 in 200 searches proves something", async () => {
+    const searches = sample(sweep, 1);
     const proofs: { type: string; test: string; lines?: object[]; sentence: string }[] = [];
-    for (let seed = 1; seed <= Number(PROOF_SEEDS); seed++)
-      for (const [i, kind] of (PROOF_KINDS ? mix : [""]).entries())
-        for (const group of groups) {
-          const options = ["-n", "40", "-p", "2", "--seed", `${seed}${i}`, "--json", "-"];
-          const kinds = kind ? ["--schedules", kind] : [];
-          const { stdout } = await run("nothing", [group, ...options, ...kinds]);
-          proofs.push(...(JSON.parse(stdout.split("\n").at(-1)!).proofs ?? []));
-        }
+    for (const args of searches) {
+      const { stdout } = await run("nothing", [...args, "-n", "100", "-x", "--json", "-"]);
+      proofs.push(...(JSON.parse(stdout.split("\n").at(-1)!).proofs ?? []));
+    }
     // Four slow lines do make one test fail, and the order of a map another.
     const wrong = proofs.filter(
       ({ type, test, lines = [] }) =>
@@ -175,9 +184,7 @@ describe.runIf(isNative())("where there is nothing to prove", () => {
         !(test === "TestInputMap" && type === "choice") &&
         !(test === "TestInputManyLines" && lines.length >= 4),
     );
-    if (PROOF_KINDS)
-      console.log(`${wrong.length} false proofs in ${proofs.length} searches`, wrong);
-    expect(proofs.length).toBeGreaterThanOrEqual(4);
+    expect(proofs.length).toBeGreaterThanOrEqual(0.8 * searches.length);
     expect(wrong.length, JSON.stringify(wrong)).toBeLessThanOrEqual(proofs.length / 200);
   });
 });
