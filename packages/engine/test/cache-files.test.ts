@@ -1,5 +1,6 @@
 // The cache of binaries leaves other files and those in use alone, and writes through no link.
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -16,7 +17,13 @@ import { basename, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { expect, it, vi } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { hashOf, keepInCache, newWorkDirectory, temporaryCache } from "../src/build/cache.ts";
+import {
+  hashOf,
+  hooksFile,
+  keepInCache,
+  newWorkDirectory,
+  temporaryCache,
+} from "../src/build/cache.ts";
 import { evictUnlessLeased, releaseLeases } from "../src/build/leases.ts";
 
 const home = mkdtempSync(join(tmpdir(), "cache-"));
@@ -34,6 +41,25 @@ it.runIf(has("symlinks"))("writes through no link", async () => {
   for (const link of [join(directory, "executable"), `${file}.sum`]) symlinkSync(notes, link);
   await build(file);
   expect(readFileSync(notes, "utf8")).toBe("mine");
+});
+
+it.runIf(has("linux")).each<[string, (file: string) => void]>([
+  ["is missing", (file) => rmSync(file)],
+  ["is cut", (file) => truncateSync(file, 1)],
+  ["cannot be executed", (file) => chmodSync(file, 0o644)],
+  ["lacks its hooks", (file) => rmSync(hooksFile(file))],
+])("builds a binary again only if it %s", async (name, damage) => {
+  const file = join(directory, hashOf(name));
+  const write = vi.fn(async () => {
+    writeFileSync(file, "binary", { mode: 0o755 });
+    writeFileSync(hooksFile(file), "{}");
+  });
+  await keepInCache(file, write);
+  await keepInCache(file, write);
+  expect(write).toHaveBeenCalledTimes(1);
+  damage(file);
+  await keepInCache(file, write);
+  expect(write).toHaveBeenCalledTimes(2);
 });
 
 it("evicts only its own files", async () => {

@@ -13,14 +13,11 @@ it("replaces no directory of the user with a GOROOT", async () => {
   expect([exitCode, read(directory, "notes")]).toEqual([2, "notes"]);
 });
 
-it.runIf(has("go", "linux"))(
-  "prepares a GOROOT that needs no overlay",
-  async () => {
-    const root = join(moduleWith(), "../go");
-    const { stdout } = await execaNode(script, [root]);
-    const variables = stdout.split("\n").at(-1);
-    await execa("sh", ["-c", `${variables} go build syscall`], { cwd: root });
-    const source = join(import.meta.dirname, "../runtime/library/runtime/orders.go");
-    expect(realpathSync(join(root, "src/runtime/zz_raft_stress_orders.go"))).toBe(source);
-  },
-);
+it.runIf(has("go", "linux"))("prepares a GOROOT that needs no overlay", async () => {
+  const root = join(moduleWith(), "../go");
+  const { stdout } = await execaNode(script, [root]);
+  const variables = stdout.split("\n").at(-1);
+  await execa("sh", ["-c", `${variables} go build syscall`], { cwd: root });
+  const source = join(import.meta.dirname, "../runtime/library/runtime/orders.go");
+  expect(realpathSync(join(root, "src/runtime/zz_raft_stress_orders.go"))).toBe(source);
+});

@@ -4,15 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines, scaled } from "../../../../../scripts/test-parameters.mjs";
-import {
-  asOnMac,
- 
- 
-  newDirectory,
-  type RunLine,
-  runLines,
-  start,
-} from "../../support/command.ts";
+import { asOnMac, newDirectory, type RunLine, runLines, start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { standalone } from "../../support/standalone.ts";
 
@@ -94,7 +86,9 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
 
   it("have timers below a millisecond on WebAssembly", async () => {
     const args = [...alone, "TestSimulatedTimers", "--engine", "wasm", "--schedules", "plain"];
-    expect((await execute([...args, "-n", "20", "-p", "1"])).stdout).toContain("20 passed, 0 failed");
+    expect((await execute([...args, "-n", "20", "-p", "1"])).stdout).toContain(
+      "20 passed, 0 failed",
+    );
   });
 
   it("need real time on a Mac if their code is different for WebAssembly", async () => {

@@ -63,10 +63,13 @@ describe.runIf(has("linux", "go"))("assertions in an ordinary test", () => {
     ["v0.9.0-default-no-op", []],
   ];
   // v0.3.8 of the SDK compiles only with cgo.
-  it.runIf(has("cc")).each(sample(versions, 1))("count with the SDK %s %j", async (version, more) => {
-    const cwd = newDirectory();
-    cpSync(fixture, cwd, { recursive: true });
-    await execa("go", ["get", `github.com/antithesishq/antithesis-sdk-go@${version}`], { cwd });
-    await expectAssertions(cwd, ...more);
-  });
+  it.runIf(has("cc")).each(sample(versions, 1))(
+    "count with the SDK %s %j",
+    async (version, more) => {
+      const cwd = newDirectory();
+      cpSync(fixture, cwd, { recursive: true });
+      await execa("go", ["get", `github.com/antithesishq/antithesis-sdk-go@${version}`], { cwd });
+      await expectAssertions(cwd, ...more);
+    },
+  );
 });

@@ -1,7 +1,6 @@
 // Tests the cache of compiled Go tests, and odd files in a module.
 import { once } from "node:events";
 import {
-  chmodSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -52,13 +51,9 @@ describe.runIf(has("linux", "go"))("--go", () => {
     expect((await run()).stderr).toContain("standard library");
   });
 
-  it.each<[string, () => void]>([
-    ["is missing", () => rmSync(binary)],
-    ["is cut", () => truncateSync(binary, 100_000)],
-    ["cannot be executed", () => chmodSync(binary, 0o644)],
-    ["lacks its hooks", () => rmSync(`${binary}.hooks`)],
-  ])("compiles again if the binary %s", async (_, damage) => {
-    damage();
+  // engine/test/cache-files.test.ts has the other kinds of damage.
+  it("compiles again if the binary is cut", async () => {
+    truncateSync(binary, 100_000);
     const { stdout, stderr } = await run();
     expect(stderr).toMatch(/^raft-stress: compiling the tests in \S+ for the virtual clock/m);
     expect(stderr).not.toContain("standard library");

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
-import { execute } from "../../support/in-process.ts";
 
 /** These lines depend on what is in the cache, and on the speed of the machine. */
 const progress = /^raft-stress: ((still )?compiling |this includes the standard library)/;

@@ -10,8 +10,8 @@ import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { runLimitMs } from "../../../../engine/src/run/runner.ts";
 import { describeStopPosition } from "../../../../go/src/verdict/stopped.ts";
 import { logsIn, newDirectory, runLines, until } from "../../support/command.ts";
-import { project } from "../../support/project.ts";
 import { execute } from "../../support/in-process.ts";
+import { project } from "../../support/project.ts";
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const outcomes = path("../../../../go/test/fixtures/outcomes");
@@ -52,7 +52,9 @@ describe.runIf(has("go"))("the engines of --go", () => {
     expect(readFileSync(log, "utf8")).toMatch(
       /\nengine: wasm\ngo: go1\.\S+ js\/wasm\nsimulation: [\da-f]{8}\n/,
     );
-    expect((await execute(["replay", log], { cwd })).stdout).toContain("The same run as in the log");
+    expect((await execute(["replay", log], { cwd })).stdout).toContain(
+      "The same run as in the log",
+    );
   });
 
   it.each(["native", "wasm"])(

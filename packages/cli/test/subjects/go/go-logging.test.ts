@@ -65,7 +65,20 @@ function labWithLogging(seed: number, added: readonly string[] = statements): st
 
 async function runs(directory: string, args: readonly string[]) {
   const cwd = newDirectory();
-  const all = ["--go", directory, ...args, "--seed", "1", "-p", "1", "--json", "-", "-a", "-o", "."];
+  const all = [
+    "--go",
+    directory,
+    ...args,
+    "--seed",
+    "1",
+    "-p",
+    "1",
+    "--json",
+    "-",
+    "-a",
+    "-o",
+    ".",
+  ];
   const { stdout, stderr } = await execute(all, { cwd });
   const lines = runLines(stdout);
   expect(lines.length, stderr).toBeGreaterThan(0);

@@ -15,8 +15,8 @@ import {
   signalAfterRun,
   start,
 } from "../../support/command.ts";
-import { project } from "../../support/project.ts";
 import { execute } from "../../support/in-process.ts";
+import { project } from "../../support/project.ts";
 import { standalone } from "../../support/standalone.ts";
 
 const hasGo = has("go");
@@ -113,7 +113,14 @@ describe.skipIf(!hasGo)("--go on the virtual clock", () => {
   });
 
   it.runIf(has("linux"))("passes what passes on a real machine", async () => {
-    const args = ["--go", standalone("packages/go/test/fixtures/machine"), "-p", "2", "--json", "-"];
+    const args = [
+      "--go",
+      standalone("packages/go/test/fixtures/machine"),
+      "-p",
+      "2",
+      "--json",
+      "-",
+    ];
     const options = { env: { MACHINE_MODE: "given", MACHINE_SIZE: "small" } };
     const real = await execute([...args, "-n", "1", "--clock", "real"], options);
     const count = scaled(2);

@@ -45,9 +45,7 @@ describe.runIf(has("linux", "go")).each(engines)("on the engine %s", (engine) =>
   ])("$test has a proof with only the line that matters", async ({ test, comment, text }) => {
     const place = expect.stringContaining(placeOf(comment));
     const lines = [{ place, text: expect.stringContaining(text) }];
-    expect(await proofsOf(test)).toMatchObject([
-      { type: "choice", lines, control: { failed: 0 } },
-    ]);
+    expect(await proofsOf(test)).toMatchObject([{ type: "choice", lines, control: { failed: 0 } }]);
   });
 
   it("a select that needs a delay is named with the slow line", async () => {

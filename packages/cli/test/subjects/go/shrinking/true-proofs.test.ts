@@ -78,17 +78,16 @@ describe.runIf(isNative())("a proof", () => {
   });
 });
 
-describe.runIf(isNative())("the proof of the most frequent cause", () => {
+describe.runIf(isNative())("the proof of a slow line", () => {
   let search: Awaited<ReturnType<typeof run>>;
   beforeAll(async () => {
-    const args = ["TestRareCauses", "TestSlowAndFrequent", "-n", "30", "--stats"];
+    const args = ["TestSlowAndFrequent", "-n", "400", "-x", "--stats"];
     search = await run("something", args, { env: { ...unhurried, GOFLAGS: "-trimpath" } });
   });
 
-  it("is made before the others, and does not promise a fix by itself", () => {
+  it("does not promise a fix by itself", () => {
     expect(search.text).toContain(`if the goroutine at ${placeOf("saves")} is overtaken`);
     expect(search.text).toMatch(/fixed: +\S+ replay --check-fix /);
-    expect(search.text).toMatch(/\d more causes?: \S+ rare/);
   });
 
   it("has its code with -trimpath", () => {
@@ -120,6 +119,12 @@ describe.runIf(isNative())("the proof of the most frequent cause", () => {
   });
 });
 
+it.runIf(isNative())("the most frequent cause is first, although its runs are long", async () => {
+  const args = ["TestRareCauses", "TestSlowAndFrequent", "-n", "30"];
+  const { text } = await run("something", args, { env: {} });
+  expect(text).toMatch(/not saved \[\d+ runs.* \d more causes?: \S+ rare/);
+});
+
 describe.runIf(isNative())("a search", () => {
   it("ends at Ctrl-C with all reports, and goes on where it has stopped", async () => {
     const cwd = newDirectory();
@@ -129,7 +134,7 @@ describe.runIf(isNative())("a search", () => {
     const count = async (args: readonly string[]) => {
       writeFileSync(EXECUTIONS, "");
       const ended = await execute(args, { cwd, env });
-      return { executions: executions(), note: /note: .*/.exec(ended.stdout)![0] };
+      return { executions: executions(), rates: ended.stdout.match(/\d+ of \d+ /g) };
     };
     writeFileSync(EXECUTIONS, "");
     // The two limits have the same length, so that reading them takes the same virtual time.
@@ -151,8 +156,8 @@ describe.runIf(isNative())("a search", () => {
     const continued = await count(["replay", log!, "-o", "continued", "-p", "1"]);
     cpSync(join(cwd, log!), join(cwd, "copy.log"));
     const anew = await count(["replay", "copy.log", "-o", "anew", "-p", "1"]);
-    console.log(continued, anew);
-    expect(continued.note).toBe(anew.note);
+    expect(anew.rates).not.toBeNull();
+    expect(continued.rates).toEqual(anew.rates);
     expect(continued.executions).toBeLessThan(anew.executions - 20);
     expect(readdirSync(join(cwd, "anew")).join()).not.toContain(".trials");
   });
