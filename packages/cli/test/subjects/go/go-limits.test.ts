@@ -1,9 +1,11 @@
 // Tests Go tests that reach a limit, or leave odd things behind.
 import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { compileTests, GoRunner } from "@raft-stress/go";
 import { execa } from "execa";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { BaseRunner } from "../../../../engine/src/run/base-runner.ts";
 import { bin, environment, logsIn, newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
@@ -12,11 +14,9 @@ const source = `package limits
 
 import (
 	"fmt"
-	"math/rand"
 	"os"
 	"sync"
 	"testing"
-	"time"
 )
 
 func TestPrintsForEver(t *testing.T) {
@@ -49,16 +49,9 @@ func TestNodes(t *testing.T) {
 	t.Fatal("secret of length", len(os.Getenv("PIN")))
 }
 
-var work = make([]int, 100_000)
+var work [1]int
 
-func TestHangOrRace(t *testing.T) {
-	for hangs := rand.Intn(3) == 0; hangs; time.Sleep(10 * time.Millisecond) {
-		for i := range work {
-			work[i]++
-		}
-	}
-	TestRace(t)
-}
+func TestPasses(t *testing.T) {}
 
 func TestRace(t *testing.T) {
 	var done sync.WaitGroup
@@ -168,11 +161,31 @@ describe.runIf(has("linux", "go"))("--go", () => {
   });
 
   describe.runIf(has("cc"))("with -r", () => {
-    it("takes a run that hangs for a failure, and keeps the detector", async () => {
-      const { stdout } = await run(["TestHangOrRace", "-r", "-n", "4", "--json", "-"]);
-      const runs = runLines(stdout) as readonly { outcome: string; kind?: string }[];
-      expect(new Set(runs.map(({ kind }) => kind))).toEqual(new Set(["race", "timeout"]));
-      expect(stdout).not.toContain("withoutRaceDetector");
+    it("takes a run that uses up its CPU time for a hang, and keeps the detector", async () => {
+      const request = { directory: folder, tags: undefined };
+      const tests = await compileTests({ ...request, race: true });
+      const runner = new GoRunner({ ...request, tests, workers: 1, timeoutMs: 600_000 });
+      const { run: runOnEngine } = BaseRunner.prototype;
+      const engineRuns = vi.spyOn(BaseRunner.prototype, "run");
+      onTestFinished(() => {
+        engineRuns.mockRestore();
+        return runner.close();
+      });
+      const outputFile = join(newDirectory(), "output");
+      const job = { test: "TestPasses", seed: "0000000000000001", isHarsh: false, outputFile };
+      /** Makes a run look as if the watchdog had stopped it, and counts the runs for its verdict. */
+      const runsForHang = async () => {
+        engineRuns.mockClear().mockImplementationOnce(async function (this: BaseRunner, ...args) {
+          return { ...(await runOnEngine.apply(this, args)), stopped: "busy", cpuMs: 1e6 };
+        });
+        const { stopped, ranWithoutRaceDetector } = await runner.run(job);
+        expect([stopped, ranWithoutRaceDetector]).toEqual(["busy", undefined]);
+        return engineRuns.mock.calls.length;
+      };
+      // It is compared with a run without the detector, unless the test has had a quick run.
+      expect(await runsForHang()).toBe(2);
+      await runner.run(job);
+      expect(await runsForHang()).toBe(1);
     });
 
     it("causes no race when it shows the messages of a test that hangs", async () => {
