@@ -173,7 +173,7 @@ describe.runIf(has("linux", "go"))("--go", () => {
       });
       const outputFile = join(newDirectory(), "output");
       const job = { test: "TestPasses", seed: "0000000000000001", isHarsh: false, outputFile };
-      /** Makes a run look as if the watchdog had stopped it, and counts the runs for its verdict. */
+      /** Marks a run as stopped by the watchdog, and counts the runs for its verdict. */
       const runsForHang = async () => {
         engineRuns.mockClear().mockImplementationOnce(async function (this: BaseRunner, ...args) {
           return { ...(await runOnEngine.apply(this, args)), stopped: "busy", cpuMs: 1e6 };

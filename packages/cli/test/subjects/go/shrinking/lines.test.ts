@@ -89,6 +89,7 @@ describe.runIf(has("linux", "go"))("a proof", () => {
       "TestListens --schedules starts",
       atWill(`the goroutine from ${placeOf("starts")} starts 2 ms late`),
     ],
+    ["TestDice", /\d+ of 20 new runs .* even if no goroutine is ever preempted/],
   ])("is found for %s", async (test, sentence) => {
     expect((await runFlaky([...test.split(" "), "-n", "400", "-x"])).text).toMatch(sentence);
   });

@@ -56,9 +56,6 @@ it.runIf(has("linux", "go"))("the causes that one slow line provokes share a rep
 
   const reported = causes.filter(({ symptomOf }) => !symptomOf).map(({ cause }) => cause);
   expect(reported).toEqual([expect.stringMatching(/lost a page/), "dice_test.go:6: unlucky"]);
-  expect(stdout.replaceAll(/\s+/g, " ")).toMatch(
-    /unlucky .* even if no goroutine is ever preempted/,
-  );
   expect(stdout).toContain("experiments point to printer/printer.go:10 for 7 more failures:");
   expect(stdout.match(/^ +- .* page \[\d+ runs? of \S+\.TestPages\]$/gm)).toHaveLength(7);
 
