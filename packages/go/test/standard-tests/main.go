@@ -39,12 +39,10 @@ func must[T any](v T, err error) T {
 }
 
 func main() {
-	out := must(filepath.Abs(os.Args[1]))
+	out := os.Args[1]
 	version := build.Default.ReleaseTags[len(build.Default.ReleaseTags)-1]
 	write(filepath.Join(out, "go.mod"), "module stdtests\n\ngo "+version[len("go"):]+"\n")
 	write(filepath.Join(out, "testenv/testenv.go"), testenv)
-	// The importers find testenv in the module of the working directory.
-	must(0, os.Chdir(out))
 	for _, path := range os.Args[2:] {
 		extract(out, path)
 	}
@@ -70,6 +68,10 @@ func (p publicImporter) Import(path string) (*types.Package, error) {
 	isPrivate := slices.Contains(strings.Split(path, "/"), "internal") || strings.Contains(path, ".")
 	if path == "os/exec" || isPrivate {
 		return nil, os.ErrNotExist
+	}
+	if path == "stdtests/testenv" {
+		file := must(parser.ParseFile(fset, "testenv.go", testenv, 0))
+		return must((&types.Config{Importer: p}).Check(path, fset, []*ast.File{file}, nil)), nil
 	}
 	// The importer of sources can only use the default context.
 	defer func(host build.Context) { build.Default = host }(build.Default)
