@@ -11,14 +11,16 @@ import { type Cause, placeOf, type Summary, summaryLines } from "./result.ts";
 import { parseJourney, type Step } from "./script.ts";
 
 class Project {
+  private readonly cwd: string;
+  private readonly engine: string | undefined;
   private bug?: Step;
   private faultyPlace?: string;
-  private followed?: Cause;
+  private followed: Cause | undefined;
 
-  constructor(
-    private readonly cwd: string,
-    private readonly engine: string | undefined,
-  ) {}
+  constructor(cwd: string, engine: string | undefined) {
+    this.cwd = cwd;
+    this.engine = engine;
+  }
 
   async take(step: Step): Promise<void> {
     const [name = ""] = step.words;

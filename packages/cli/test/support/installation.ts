@@ -27,9 +27,9 @@ export async function installedProject(files: Readonly<Record<string, string>> =
 }
 
 /** Installs raft-stress, Jest and TypeScript 5, unless another test file has done so. */
-function install(): Promise<void> {
+async function install(): Promise<void> {
   const finished = join(installation, "installed");
-  return withLock("installation", async () => {
+  await withLock("installation", async () => {
     if (existsSync(finished)) return;
     const archives = newDirectory();
     await execa("npm", ["pack", "--pack-destination", archives], { cwd: fileOf("."), env });
