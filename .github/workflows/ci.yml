@@ -34,6 +34,9 @@ jobs:
       - name: Run all tests on both engines, and with more seeds
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         run: TEST_ENGINES=native,wasm TEST_SCALE=10 .ci/run
+      - name: Run Go's tests of the language with hooks
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: go -C packages/go/hooks test -run Language -language -timeout 1h
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:

@@ -13,7 +13,7 @@ it.each([
   [1, "a6089d0"],
   [2, "b704044"],
   [3, "70fd96d8"],
-  [4, "b2a84e10"],
+  [4, "1adb9fff"],
 ])("continues the runs in version %i of runs.json", async (version, commit) => {
   const { run, read } = checkoutOf(commit);
   expect(JSON.parse(read("built-in/runs.json")).v).toBe(version);
@@ -131,7 +131,7 @@ describe("the failures of a command", () => {
   const script = released("70fd96d8/errors.mjs");
   const command = ["--exec", "node errors.mjs {iter}", "-n", "2"];
 
-  it.each(["2aa542c6", "70fd96d8", "b2a84e10"])("are known to the files of %s", async (commit) => {
+  it.each(["2aa542c6", "70fd96d8", "1adb9fff"])("are known to the files of %s", async (commit) => {
     const { cwd, run } = checkoutOf(commit);
     cpSync(script, join(cwd, "errors.mjs"));
     await run(...command, "--seed", "2", "--shard", "1/1", "-o", "night");
@@ -142,7 +142,7 @@ describe("the failures of a command", () => {
     expect(stdout).toContain("Still fails: Error: entry");
   });
 
-  it("have all fields in the JSON lines that they had in b2a84e10", async () => {
+  it("have all fields in the JSON lines that they had in 1adb9fff", async () => {
     const cwd = newDirectory();
     cpSync(script, join(cwd, "errors.mjs"));
     const { stdout } = await execute([...command, "--history", "h", "--json", "-"], { cwd });
@@ -150,7 +150,7 @@ describe("the failures of a command", () => {
       jsonLines(text).flatMap((line) => Object.keys(line).map((key) => `${line.type}.${key}`));
     // Only the runs on a busy machine have this field.
     const today = [...fieldsIn(stdout), "run.underLoad"];
-    const earlier = fieldsIn(readFileSync(released("b2a84e10/exec.jsonl"), "utf8"));
+    const earlier = fieldsIn(readFileSync(released("1adb9fff/exec.jsonl"), "utf8"));
     expect(earlier.filter((field) => !today.includes(field))).toEqual([]);
   });
 });
