@@ -1,14 +1,12 @@
 // Installs raft-stress with npm, as users do, and runs the command outside the repository.
+// `.ci/versions install` runs the installations from a git URL.
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { expect, it } from "vitest";
-import { has } from "../../../scripts/programs.mjs";
 import { installedCommands, installedProject } from "./support/installation.ts";
 import { npmEnvironment as own } from "./support/npm.ts";
-import { project } from "./support/project.ts";
 import { fileOf } from "./support/rafts.ts";
 
 const raft = `
@@ -24,17 +22,6 @@ const service = `
   const port: number = service;
 `;
 const compilerOptions = { module: "nodenext", strict: true, noEmit: true, types: ["raft-stress"] };
-
-// git-submodule is a script of the shell.
-it.runIf(has("git", "coreutils"))("from a git URL: npm builds it", async () => {
-  const options = { cwd: project({ "package.json": "{}", "raft.ts": raft }), env: own };
-  // npm 12 installs from git only if it is allowed.
-  const flags = ["--prefer-offline", "--no-audit", "--allow-git=root"];
-  await execa("npm", ["install", ...flags, `git+${pathToFileURL(fileOf(".")).href}`], options);
-  const args = ["TestBackup2B", "--raft", "raft.ts", "-n", "1"];
-  const { stdout } = await execa(join("node_modules", ".bin", "raft-stress"), args, options);
-  expect(stdout).toMatch(/\n1 passed, 0 failed$/);
-});
 
 it("from npm pack: runs everything, and has the types of the interfaces", async () => {
   const cwd = await installedProject({
