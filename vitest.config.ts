@@ -9,8 +9,8 @@ const shared = ["packages/*/test/**/*.test.ts"];
 const alone = [
   "packages/harness/test/sandbox/**/*.test.ts",
   "packages/cli/test/{bundles,code-cache}.test.ts",
-  "packages/cli/test/results/user-files.test.ts",
-  "packages/engine/test/{cache-files,library-cache,restructure}.test.ts",
+  "packages/cli/test/results/user-files.slow.test.ts",
+  "packages/engine/test/{cache-files,library-cache,restructure.slow}.test.ts",
   "packages/harness/test/sim/{journal,next-tick}.test.ts",
 ];
 

@@ -23,7 +23,7 @@ it("is called by its name in the commands that it prints, if it is on the PATH",
 
 it("leaves out the tests of a missing program, except in CI", async () => {
   const missing = join(newDirectory(), "missing");
-  const vitest = [fileOf("node_modules/vitest/vitest.mjs"), "run", "remote/serve.test.ts"];
+  const vitest = [fileOf("node_modules/vitest/vitest.mjs"), "run", "remote/serve.slow.test.ts"];
   const run = (CI: string | undefined) =>
     execa(process.execPath, vitest, {
       cwd: fileOf("."),

@@ -17,7 +17,7 @@ const noAgreement = /one\(\d+\) failed to reach agreement/;
 
 /**
  * Faults, a test that can expose each, and the first run that does. If not, others are tried.
- * go-explanations.test.ts in packages/cli has more.
+ * go-explanations.slow.test.ts in packages/cli has more.
  */
 const bugs = [
   { name: "late-arguments", test: "TestRejoin2B", run: 10, failure: /^Election Safety$/ },

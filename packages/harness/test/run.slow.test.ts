@@ -340,7 +340,7 @@ describe("a Raft that throws", () => {
         reason: `S1 threw in ${doing}: Error: boom`,
         server: 1,
       });
-      expect(failure?.stack).toContain("run.test.ts");
+      expect(failure?.stack).toContain("run.slow.test.ts");
       expect(log).toContain(`  ... FAILED: S1 threw in ${doing}: Error: boom`);
     }
   });
@@ -446,7 +446,7 @@ describe("a Raft that is not deterministic", () => {
           /applied or returned different data$/.source,
       ),
     );
-    expect(failure?.stack).toContain("run.test.ts");
+    expect(failure?.stack).toContain("run.slow.test.ts");
   });
 
   it("is found if the replay of a failed run differs", async () => {

@@ -1,4 +1,4 @@
-// What `logs` shows of TypeScript code. generated.test.ts covers the statements that write.
+// What `logs` shows of TypeScript code. generated.slow.test.ts covers the statements that write.
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { type Line, runToAsk } from "../support/ask.ts";

@@ -1,5 +1,5 @@
 // Follows each option, in each command and for each kind of subject, from the command line to the
-// request that is executed, and through everything that stores or sends it. effects.test.ts
+// request that is executed, and through everything that stores or sends it. effects.slow.test.ts
 // observes what the request then does.
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,4 @@
-// Whether `replay --check-fix` calls a cause gone. fix-rates.test.ts tests the number of runs.
+// Whether `replay --check-fix` calls a cause gone. fix-rates.slow.test.ts tests the number of runs.
 
 import { environmentHashes, variableHashesOf } from "@raft-stress/engine/run/variables";
 import { describe, expect, it } from "vitest";

@@ -38,7 +38,7 @@ async function outputOf(line: string, cwd: string): Promise<string> {
     .replaceAll(/^(versions|directory|code hash|source hash|real milliseconds): .*/gm, "$1: #")
     .replaceAll(/^ {2}load: .*\n(?: {12}.*\n)?/gm, "")
     // These count the last messages of real servers, and have differed by one between machines.
-    // go-repeats.test.ts compares them.
+    // go-repeats.slow.test.ts compares them.
     .replaceAll(/^Checks of each invariant.*/gm, (counts) => counts.replaceAll(/\d+(,\d+)*/g, "#"))
     // Whether a step is slow enough to be announced depends on the machine and its caches.
     .replaceAll(/^raft-stress: (.* \.\.\.|this includes the standard library, .*)\n/gm, "");

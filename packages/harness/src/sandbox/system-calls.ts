@@ -1,5 +1,5 @@
 // Runs one operation on a memfs volume, and corrects memfs where it differs from Node on Linux.
-// test/sandbox/files-like-node.test.ts compares the two.
+// test/sandbox/files-like-node.slow.test.ts compares the two.
 import { Buffer } from "node:buffer";
 import { constants, type Dirent, type PathLike } from "node:fs";
 import type { constants as osConstants } from "node:os";

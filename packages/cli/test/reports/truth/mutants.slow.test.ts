@@ -8,7 +8,7 @@ import { sample } from "../../../../../scripts/test-parameters.mjs";
 import { newDirectory } from "../../support/command.ts";
 import { untrueIn } from "./reports.ts";
 
-/** The smallest sample has only the first. go-explanations.test.ts checks the reports of a lab. */
+/** The smallest sample has only the first. go-explanations.slow.test.ts checks a lab's reports. */
 const first = subjects[0]!.mutants.find(({ name }) => name === "votes-twice-in-a-term")!;
 const others = subjects.flatMap(({ mutants }) => mutants).filter((mutant) => mutant !== first);
 const sampled = sample([first, ...others], 1);

@@ -1,5 +1,5 @@
 // Tests -run, -skip and --shard with Go packages. The patterns are in
-// engine/test/selection.test.ts.
+// engine/test/selection.slow.test.ts.
 import { basename, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";

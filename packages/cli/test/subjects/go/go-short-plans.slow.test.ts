@@ -1,4 +1,4 @@
-// Part X with short plans. go-plans.test.ts searches and shrinks.
+// Part X with short plans. go-plans.slow.test.ts searches and shrinks.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";

@@ -1,4 +1,4 @@
-// Tests that start processes, on WebAssembly. go-processes.test.ts has the native engine's.
+// Tests that start processes, on WebAssembly. go-processes.slow.test.ts has the native engine's.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";

@@ -36,7 +36,7 @@ function labCopy(): string {
 }
 
 function go(args: readonly string[], options: { readonly cwd?: string } = {}) {
-  // The virtual clock is tested in virtual-go.test.ts.
+  // The virtual clock is tested in virtual-go.slow.test.ts.
   return execute([...args, ...(args.includes("--go") ? ["--clock", "real"] : [])], options);
 }
 

@@ -46,7 +46,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     const { stdout, stderr } = await execute([...example(), ...args]);
     expect(stdout, stderr).toMatch(/\n1 passed, 0 failed$/);
     const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
-    // go-server-workloads.test.ts and go-server-disk-state.test.ts execute the other steps.
+    // go-server-workloads.slow.test.ts and go-server-disk-state.slow.test.ts execute the others.
     expect(verbsNotExecuted(everyStep, log).toSorted()).toEqual([
       "blackout", "delete", "invoke", "killInInstall", "killInRestore", "outage",
       "powerOffInInstall", "powerOffInRestore", "workload",

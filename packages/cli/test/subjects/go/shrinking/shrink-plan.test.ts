@@ -1,5 +1,5 @@
-// go-plans.test.ts shrinks the plans of real labs. Here the runs are made up, so that a failure is
-// as rare as the test needs it.
+// go-plans.slow.test.ts shrinks the plans of real labs. Here the runs are made up, so that a
+// failure is as rare as the test needs it.
 import type { Variation } from "@raft-stress/engine/run/variation";
 import { hashString32 } from "@raft-stress/results";
 import { expect, it } from "vitest";
