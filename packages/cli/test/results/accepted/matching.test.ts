@@ -5,6 +5,7 @@ import {
   appliesToTest,
   countsOf,
   hasOtherSubtest,
+  hasRisen,
   isTooFrequent,
   matches,
   whyUnacceptable,
@@ -115,4 +116,11 @@ it.each([
   expect(countsOf(entry, tally.tests)).toEqual({ failed, total });
   const unused = failed === 0 && total > 0 ? [{ entry, runs: total }] : [];
   expect(new FailureAcceptance("", [entry]).unused(tally)).toEqual(unused);
+});
+
+it.each([
+  [{ failed: 14, total: 20 }, true],
+  [{ failed: 4, total: 20 }, false],
+])("a rate of 2 in 20 has risen at %j: %s", (now, isRisen) => {
+  expect(hasRisen({ failed: 2, total: 20 }, now)).toBe(isRisen);
 });
