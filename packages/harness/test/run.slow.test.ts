@@ -430,9 +430,9 @@ describe("a Raft that is not deterministic", () => {
           /fourth run: S1: a timer, in \d+ ms$/.source,
       ),
     );
-    expect(failure?.stack).toMatch(/^ {4}at .*test\/run\.test\.ts:\d+:\d+/);
+    expect(failure?.stack).toMatch(/^ {4}at .*test\/run\.slow\.test\.ts:\d+:\d+/);
     expect(log).toMatch(/^event \d+ differs$/m);
-    expect(log).toMatch(/^ {2}fourth run: S1: a timer, in \d+ ms\n {4}at .*run\.test\.ts:/m);
+    expect(log).toMatch(/^ {2}fourth run: S1: a timer, in \d+ ms\n {4}at .*run\.slow\.test\.ts:/m);
   });
 
   it("is found if the same event saves another state", async () => {
