@@ -14,6 +14,9 @@ const alone = [
   "packages/harness/test/sim/{journal,next-tick}.test.ts",
 ];
 
+/** `npm test` sets this, because projects ignore the option --exclude. */
+const leftOut = process.env.TEST_EXCLUDE ? [process.env.TEST_EXCLUDE] : [];
+
 /** The slow files come first, so that all cores are busy to the end. */
 class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -33,8 +36,11 @@ export default defineConfig({
     includeTaskLocation: true,
     sequence: { sequencer: SlowFilesFirst },
     projects: [
-      { extends: true, test: { name: "shared", isolate: false, include: shared, exclude: alone } },
-      { extends: true, test: { name: "alone", include: alone } },
+      {
+        extends: true,
+        test: { name: "shared", isolate: false, include: shared, exclude: [...alone, ...leftOut] },
+      },
+      { extends: true, test: { name: "alone", include: alone, exclude: leftOut } },
     ],
     pool: "forks",
     // The processes keep all cores busy: threads that help to collect garbage only add work. Most

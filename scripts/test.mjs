@@ -73,9 +73,9 @@ const testsPass = run(
     "run",
     ...reporters.map((name) => `--reporter=${name}`),
     `--outputFile.json=${vitestReport}`,
-    ...(leavesOutSlow ? ["--exclude=**/*.slow.test.ts"] : forVitest),
+    ...forVitest,
   ],
-  { TEST_COVERAGE_FOLDER: coverage },
+  { TEST_COVERAGE_FOLDER: coverage, TEST_EXCLUDE: leavesOutSlow ? "**/*.slow.test.ts" : undefined },
 );
 const isReported = !coverage || run("scripts/test-coverage.mjs", [coverage]);
 if (coverage && isReported) console.log("Coverage by file: test-results/coverage/index.html");
