@@ -72,7 +72,7 @@ describe.runIf(has("go"))("the engines of --go", () => {
     expect(Math.max(...runLines(stdout).map(({ seconds }) => seconds))).toBeLessThan(0.02);
   });
 
-  it("survives a stall before Go's library has started on WebAssembly", async () => {
+  it("survives a stall before the standard library has started on WebAssembly", async () => {
     const stalls = ["--start-time", "9:05", "--schedules", "stalls", "-n", `${scaled(20)}`];
     const args = ["--go", directory, "TestMorning", "--engine", "wasm", "-p", "1", ...stalls];
     expect((await execute(args)).exitCode).toBe(0);

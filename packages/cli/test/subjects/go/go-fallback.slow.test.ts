@@ -1,5 +1,5 @@
 // Tests which engine runs Go tests if the native one cannot, and what the command says about it.
-// engine/test/library.slow.test.ts has each way in which a place in Go's library can be missing.
+// engine/test/library.slow.test.ts has each way in which a patch of the standard library can fail.
 import {
   existsSync,
   mkdirSync,
