@@ -104,5 +104,18 @@ function withoutJson(output: string): string {
   const byPackage = [
     ...groupBy(events, (it) => it.Package ?? it.ImportPath.split(" ")[0]).values(),
   ];
-  return byPackage.map((all) => all.map((event) => event.Output).join("")).join("\n");
+  return byPackage.map((all) => all.map(textOfEvent).join("")).join("\n");
+}
+
+interface OutputEvent {
+  readonly Test?: string;
+  readonly Output: string;
+}
+
+/** Restores the line that says which parallel test prints next. JSON has a field in its place. */
+function textOfEvent({ Test, Output }: OutputEvent, index: number, all: OutputEvent[]): string {
+  const previous = all[index - 1];
+  const isNamed = Test === undefined || Test === previous?.Test || /^ *(?:===|---) /.test(Output);
+  if (isNamed) return Output;
+  return `${previous?.Output.endsWith("\n") ? "" : "\n"}=== NAME  ${Test}\n${Output}`;
 }

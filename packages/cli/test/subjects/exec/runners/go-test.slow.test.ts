@@ -15,10 +15,10 @@ import ("fmt"; "log"; "os"; "testing"; "time")
 var mode = os.Getenv("MODE")
 func TestSlow(t *testing.T) { time.Sleep(50 * time.Millisecond); fmt.Println("noise") }
 func TestLater(t *testing.T) { t.Skip() }
-func TestFirst(t *testing.T) { t.Parallel(); if mode == "error" { t.Error("lost") } }
+func TestFirst(t *testing.T) { t.Parallel(); if meet(first, table) { t.Error("lost") } }
 func TestTable(t *testing.T) {
   t.Parallel()
-  t.Run("x", func(t *testing.T) { t.Parallel(); if mode == "error" { t.Fatal("stale") } })
+  t.Run("x", func(t *testing.T) { t.Parallel(); if meet(table, first) { t.Fatal("stale") } })
 }
 func TestEnd(t *testing.T) {
   switch mode {
@@ -27,7 +27,10 @@ func TestEnd(t *testing.T) {
   case "hang": time.Sleep(time.Hour)
   case "race": n, done := 0, make(chan bool); go func() { n++; close(done) }(); n++; <-done
   }
-}`,
+}
+// Both tests run before either prints, so that their output is always mixed.
+var first, table = make(chan bool), make(chan bool)
+func meet(own, other chan bool) bool { if mode != "error" { return false }; close(own); <-other; return true }`,
 });
 
 /** Returns the causes of a real `go test`, by their row. */
@@ -44,7 +47,7 @@ async function causesOf(MODE: string, flags: string) {
 
 describe.runIf(has("go", "cc", "sh", "coreutils"))("go test", () => {
   it.each(["", "-v", "-json"])("gives each test its own error with '%s'", async (flags) => {
-    expect(await causesOf("error", flags)).toEqual({
+    expect(await causesOf("error", `-parallel 2 ${flags}`)).toEqual({
       "m/a::TestFirst": "a_test.go:6: lost",
       "m/a::TestTable": "a_test.go:9: stale",
     });
