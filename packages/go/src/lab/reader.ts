@@ -19,7 +19,7 @@ import { type Checker, type FinishedRun, judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import type { Endpoints } from "./endpoints.ts";
 import { operationsInNotes } from "./explain/operations/feed.ts";
-import { categorize } from "./explain/rules/categories.ts";
+import { categorize } from "../explain/categories.ts";
 import { gapsInHooks } from "./gaps.ts";
 import type { LabFacts } from "./instrumentation.ts";
 import { PlanEvents } from "./plans/events.ts";

@@ -1,6 +1,6 @@
 // Names the replicas of a lab's service as its reports do.
 import type { ReplicaNotes } from "../replicas/notes.ts";
-import { groupOf } from "./explain/run/recorded-run.ts";
+import { groupOf } from "../explain/recorded-run.ts";
 
 export function nameReplicas({ noted }: ReplicaNotes, hasGroups: boolean): void {
   for (const { replica, label } of noted.values()) {

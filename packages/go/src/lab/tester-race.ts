@@ -8,7 +8,7 @@
 
 import type { KnownBug, RunFailure } from "@raft-stress/results";
 import { withFormer } from "@raft-stress/results";
-import { categorize } from "./explain/rules/categories.ts";
+import { categorize } from "../explain/categories.ts";
 import { fromInstance } from "./explain/rules/instance-identity.ts";
 import type { Instance } from "./raft-groups.ts";
 

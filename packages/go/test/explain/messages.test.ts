@@ -3,7 +3,7 @@ import { Trace } from "@raft-stress/timeline/trace";
 import { tracePacket } from "@raft-stress/timeline/trace-packet";
 import { expect, it } from "vitest";
 import { byKind } from "../../../results/test/findings.ts";
-import { categorize } from "../../src/lab/explain/rules/categories.ts";
+import { categorize } from "../../src/explain/categories.ts";
 import { explainMessages } from "../../src/lab/explain/rules/messages.ts";
 
 /** Returns the trace of three servers. S1 is the leader, and sends nothing to S2. */

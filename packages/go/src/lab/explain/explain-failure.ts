@@ -20,13 +20,13 @@ import type { LabFindings } from "../reader.ts";
 import { factsOf } from "./describe/findings.ts";
 import { stepOf } from "./describe/steps.ts";
 import { cluesFor } from "./rules/by-category.ts";
-import { categorize, type FailureCategory } from "./rules/categories.ts";
+import { categorize, type FailureCategory } from "../../explain/categories.ts";
 import { type Clues, mergeClues, type RunEvidence } from "./rules/clues.ts";
 import { explainMessages } from "./rules/messages.ts";
 import { labelOf } from "./rules/raft.ts";
 import { erasedSnapshot, hasNothingToApply } from "./rules/snapshots.ts";
-import { heldLock } from "./rules/stuck.ts";
-import { frameOf, groupOf, isSameServer, RecordedRun } from "./run/recorded-run.ts";
+import { heldLock } from "../../explain/stuck.ts";
+import { frameOf, groupOf, isSameServer, RecordedRun } from "../../explain/recorded-run.ts";
 
 /**
  * Adds an explanation to a failed verdict. `run` may lack execution records. `output` is the run's

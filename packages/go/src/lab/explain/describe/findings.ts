@@ -4,9 +4,9 @@ import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { functionOf, lineOf } from "../../../verdict/frames.ts";
 import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import type { Finding } from "../rules/finding.ts";
-import { frameOf, framesOf, methodOf, type RecordedRun } from "../run/recorded-run.ts";
+import { frameOf, framesOf, methodOf, type RecordedRun } from "../../../explain/recorded-run.ts";
 import { applyText, targetOf, valueText } from "./steps.ts";
-import { blockedText, heldLockText } from "./waits.ts";
+import { blockedText, heldLockText } from "../../../explain/waits.ts";
 
 export function factsOf(run: RecordedRun, it: Finding): string | readonly string[] {
   const name = ({ server }: ExecutionRecord) => run.name(server);

@@ -6,7 +6,7 @@ import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import { shortValue } from "../../../recorder/values.ts";
 import type { GoFrame } from "../../../verdict/frames.ts";
 import { siteOf } from "../../../verdict/sites.ts";
-import type { RecordedRun } from "../run/recorded-run.ts";
+import type { RecordedRun } from "../../../explain/recorded-run.ts";
 import {
   frameOf,
   framesOf,
@@ -15,7 +15,7 @@ import {
   isRaftCall,
   methodOf,
   outermostOf,
-} from "../run/recorded-run.ts";
+} from "../../../explain/recorded-run.ts";
 import {
   contentOf,
   fieldsOf,

@@ -4,7 +4,7 @@ import { addTo } from "@raft-stress/system/groups";
 import type { Operation, Step } from "@raft-stress/timeline";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { messageText, operationText, valueText } from "../describe/steps.ts";
-import { frameOf, goroutineOf, methodOf, type RecordedRun } from "../run/recorded-run.ts";
+import { frameOf, goroutineOf, methodOf, type RecordedRun } from "../../../explain/recorded-run.ts";
 import { contentOf, leavesOf } from "../run/values.ts";
 import { replicaOf, stepAt } from "./steps.ts";
 

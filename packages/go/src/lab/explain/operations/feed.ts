@@ -15,7 +15,7 @@ import {
   RecordedRun,
   type Rpc,
   serverId,
-} from "../run/recorded-run.ts";
+} from "../../../explain/recorded-run.ts";
 import { contentOf, indexOf, leavesOf, lengthOf, snapshotIndexOf } from "../run/values.ts";
 import { Callers } from "./callers.ts";
 import { addHandlerEffects, effectOf } from "./effects.ts";

@@ -11,7 +11,7 @@ import {
   groupOf,
   isSameServer,
   type RecordedRun,
-} from "../run/recorded-run.ts";
+} from "../../../explain/recorded-run.ts";
 
 export function stepAt(
   run: RecordedRun,

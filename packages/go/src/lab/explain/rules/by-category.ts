@@ -9,9 +9,9 @@ import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import { triggerText } from "../describe/steps.ts";
 import { operationsIn } from "../operations/feed.ts";
 import { recordAt } from "../operations/steps.ts";
-import { isInGroup } from "../run/recorded-run.ts";
+import { isInGroup } from "../../../explain/recorded-run.ts";
 import { indexOf, isEqual, snapshotIndexOf } from "../run/values.ts";
-import type { FailureCategory } from "./categories.ts";
+import type { FailureCategory } from "../../../explain/categories.ts";
 import { type Clues, mergeClues, type RunEvidence, show, showDeciding } from "./clues.ts";
 import { duplicateIndex } from "./corruption.ts";
 import { contradictionIn } from "./history.ts";
@@ -21,7 +21,7 @@ import { labelOf, loweredTerm, showDelivery, traceClues, unsavedState } from "./
 import { latencyBreakdown } from "./slowness.ts";
 import { lastCompaction, unreadSnapshot } from "./snapshots.ts";
 import { busiestSender, missedHeartbeat, stalledField, stallFromRecords } from "./stall.ts";
-import { stuckGoroutines } from "./stuck.ts";
+import { stuckGoroutines } from "../../../explain/stuck.ts";
 import { lostVote } from "./votes.ts";
 
 /** A test that rejects a result fails within this time. */

@@ -4,7 +4,7 @@ import type { RaftLayout, TraceEntry } from "@raft-stress/timeline";
 import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
 import type { Endpoints } from "../../endpoints.ts";
-import type { RecordedRun } from "../run/recorded-run.ts";
+import type { RecordedRun } from "../../../explain/recorded-run.ts";
 import { fieldsOf } from "../run/values.ts";
 import type { Finding } from "./finding.ts";
 

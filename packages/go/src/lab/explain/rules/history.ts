@@ -4,7 +4,7 @@ import * as checker from "@raft-stress/checks/linearizability";
 import { groupBy } from "@raft-stress/system/groups";
 import type { ServiceHistory } from "@raft-stress/timeline";
 import type { Struct, Value } from "../../../recorder/records.ts";
-import type { RecordedRun } from "../run/recorded-run.ts";
+import type { RecordedRun } from "../../../explain/recorded-run.ts";
 import { isStruct } from "../run/values.ts";
 import { type Clues, mergeClues } from "./clues.ts";
 import { wrongResult } from "./operations.ts";

@@ -3,7 +3,7 @@ import { groupBy } from "@raft-stress/system/groups";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { awaitedBy } from "../../../verdict/hang.ts";
 import { testGoroutine } from "../../../verdict/test-goroutine.ts";
-import { frameOf, framesOf } from "../run/recorded-run.ts";
+import { frameOf, framesOf } from "../../../explain/recorded-run.ts";
 import { isEqual } from "../run/values.ts";
 import { type Clues, mergeClues, type RunEvidence, showDeciding } from "./clues.ts";
 

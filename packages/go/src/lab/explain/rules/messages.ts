@@ -3,7 +3,7 @@
 import { explain } from "@raft-stress/checks/explain";
 import { type RunFailure, type TimedVerdict, withFindings } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
-import { categorize } from "./categories.ts";
+import { categorize } from "../../../explain/categories.ts";
 import { fromInstance } from "./instance-identity.ts";
 
 /**

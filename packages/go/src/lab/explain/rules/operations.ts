@@ -17,7 +17,7 @@ import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { GoFrame } from "../../../verdict/frames.ts";
 import { isRepeated } from "../operations/feed.ts";
 import { recordAt } from "../operations/steps.ts";
-import { frameOf, isInRaftPackage, type RecordedRun } from "../run/recorded-run.ts";
+import { frameOf, isInRaftPackage, type RecordedRun } from "../../../explain/recorded-run.ts";
 import { snapshotIndexOf } from "../run/values.ts";
 import { type AssignmentRecord, fieldNamesOf, isStateWrite, sinceBoot } from "../run/writes.ts";
 import {

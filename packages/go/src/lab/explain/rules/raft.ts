@@ -4,7 +4,7 @@ import type { LayoutPart } from "@raft-stress/timeline";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { ServerLabel } from "../../../verdict/frames.ts";
 import { literalOf } from "../describe/steps.ts";
-import { isSameServer, outermostOf, type RecordedRun } from "../run/recorded-run.ts";
+import { isSameServer, outermostOf, type RecordedRun } from "../../../explain/recorded-run.ts";
 import { absence } from "../run/tally.ts";
 import { indexOf, isEqual } from "../run/values.ts";
 import { fieldNamesOf, lastChange, lastLowering, sinceBoot, writesTo } from "../run/writes.ts";

@@ -3,7 +3,7 @@ import { findingOf } from "@raft-stress/results";
 import { addTo } from "@raft-stress/system/groups";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { lineOf } from "../../../verdict/frames.ts";
-import type { RecordedRun, Rpc } from "../run/recorded-run.ts";
+import type { RecordedRun, Rpc } from "../../../explain/recorded-run.ts";
 import {
   frameOf,
   framesOf,
@@ -11,7 +11,7 @@ import {
   isLeaderRequest,
   isRaftCall,
   isSameServer,
-} from "../run/recorded-run.ts";
+} from "../../../explain/recorded-run.ts";
 import { absence, tally } from "../run/tally.ts";
 import { fieldsOf } from "../run/values.ts";
 import { lastLowering, sinceBoot, writesTo } from "../run/writes.ts";

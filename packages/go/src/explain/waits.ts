@@ -1,12 +1,12 @@
 // Words what blocked goroutines wait for, from their stacks at the failure.
 
 import { formatDuration, formatList, formatLowerBound } from "@raft-stress/results";
-import { lineOf, ownFrames } from "../../../verdict/frames.ts";
-import type { Goroutine } from "../../../verdict/goroutines.ts";
-import { siteOf } from "../../../verdict/sites.ts";
-import { holderOf, type WaitChain } from "../../../verdict/waits.ts";
-import type { RecordedRun } from "../run/recorded-run.ts";
-import { placeOf } from "./steps.ts";
+import { lineOf, ownFrames } from "../verdict/frames.ts";
+import type { Goroutine } from "../verdict/goroutines.ts";
+import { siteOf } from "../verdict/sites.ts";
+import { holderOf, type WaitChain } from "../verdict/waits.ts";
+import type { RecordedRun } from "./recorded-run.ts";
+import { placeOf } from "../lab/explain/describe/steps.ts";
 
 const purposes: readonly (readonly [RegExp, string])[] = [
   [/Lock/, "for a lock"],

@@ -1,7 +1,7 @@
 // Classifies a failure by the test's message. No other part of the explainer parses that message.
 
 import type { RunFailure } from "@raft-stress/results";
-import { differenceText, type WrongValue, wrongValueIn } from "../../../verdict/wrong-value.ts";
+import { differenceText, type WrongValue, wrongValueIn } from "../verdict/wrong-value.ts";
 
 export type FailureCategory =
   | { readonly kind: "violation" | "crash" | "race" | "other" }

@@ -2,14 +2,14 @@
 
 import { findingOf, type ShownEvent } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
-import { type GoFrame, ownFrames } from "../../../verdict/frames.ts";
-import type { Goroutine } from "../../../verdict/goroutines.ts";
-import { siteOf } from "../../../verdict/sites.ts";
-import { followWaits, holderOf } from "../../../verdict/waits.ts";
-import { placeOf } from "../describe/steps.ts";
-import { activityOf, waitText } from "../describe/waits.ts";
-import type { Clues, RunEvidence } from "./clues.ts";
-import type { Finding } from "./finding.ts";
+import { type GoFrame, ownFrames } from "../verdict/frames.ts";
+import type { Goroutine } from "../verdict/goroutines.ts";
+import { siteOf } from "../verdict/sites.ts";
+import { followWaits, holderOf } from "../verdict/waits.ts";
+import { placeOf } from "../lab/explain/describe/steps.ts";
+import { activityOf, waitText } from "./waits.ts";
+import type { Clues, RunEvidence } from "../lab/explain/rules/clues.ts";
+import type { Finding } from "../lab/explain/rules/finding.ts";
 
 const longWaitMs = 2000;
 /** A leader without a majority keeps its clerks waiting for seconds even in passing runs. */
