@@ -16,6 +16,8 @@ export type FailureCategory =
     }
   | { readonly kind: "wrongValue"; readonly wrong: WrongValue };
 
+export const isStall = ({ kind }: FailureCategory) => kind === "noProgress" || kind === "noAnswer";
+
 /** The messages of the labs' testers from 2018 to 2026, and of plans. The first match wins. */
 const testerMessages: readonly (readonly [RegExp, FailureCategory["kind"]])[] = [
   [/server (?<server>\d+) apply out of order\D*(?:\d+, got )?(?<index>\d+)/, "outOfOrder"],

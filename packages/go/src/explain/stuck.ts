@@ -1,15 +1,25 @@
 // Finds server goroutines that have been blocked for a long time, and the goroutines they wait for.
 
-import { findingOf, type ShownEvent } from "@raft-stress/results";
+import { findingOf, type RunFailure, type ShownEvent } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
 import { type GoFrame, ownFrames } from "../verdict/frames.ts";
 import type { Goroutine } from "../verdict/goroutines.ts";
 import { siteOf } from "../verdict/sites.ts";
 import { followWaits, holderOf } from "../verdict/waits.ts";
-import { placeOf } from "../lab/explain/describe/steps.ts";
-import { activityOf, waitText } from "./waits.ts";
-import type { Clues, RunEvidence } from "../lab/explain/rules/clues.ts";
-import type { Finding } from "../lab/explain/rules/finding.ts";
+import type { FailureCategory } from "./categories.ts";
+import type { RecordedRun } from "./recorded-run.ts";
+import { waitText } from "./waits.ts";
+import { placeOf } from "./wording.ts";
+
+/** What the stacks and the records show about a failed run. */
+export interface StackEvidence {
+  readonly failure: RunFailure;
+  readonly run: RecordedRun;
+  /** The goroutines of each process at the failure. */
+  readonly processes: readonly (readonly Goroutine[])[];
+  /** The time of `processes`, if the records end earlier. */
+  readonly stacksAtMs?: number | undefined;
+}
 
 const longWaitMs = 2000;
 /** A leader without a majority keeps its clerks waiting for seconds even in passing runs. */
@@ -22,9 +32,9 @@ const longHandlerWaitMs = 20_000;
  * that are blocked in a send, however briefly.
  */
 export function stuckGoroutines(
-  { run, failure, processes, stacksAtMs = run.endMs }: RunEvidence,
+  { run, failure, processes, stacksAtMs = run.endMs }: StackEvidence,
   { hasPendingRequest = false, isCallOverdue = false, isStall = false } = {},
-): Clues & { readonly isIdle: boolean } {
+) {
   const isLab = run.records.length > 0 || processes.flat().some(({ server }) => server);
   const frameOf = ({ frames }: Goroutine) => ownFrames(frames, isLab)[0];
   const lineOf = (goroutine: Goroutine) => placeOf(frameOf(goroutine)!);
@@ -106,27 +116,17 @@ export function stuckGoroutines(
   };
 }
 
-/**
- * Finds a goroutine that sleeps or blocks while it holds a lock that another needs. Each wait may
- * be too short to count as stuck, but the server barely responds.
- */
-export function heldLock(
-  { processes }: RunEvidence,
-  known: readonly Finding[],
-): Finding | undefined {
-  const found = processes.flatMap((all) =>
-    all.flatMap((waiter) => {
-      const { holders, server, frames } = waiter;
-      if (holders.length === 0 || !ownFrames(frames)[0] || !server || server.isKilled) return [];
-      const holder = all.find(({ id }) => id === holderOf(waiter).id);
-      return holder && activityOf(holder) ? [{ kind: "heldLock", waiter, holder } as const] : [];
-    }),
-  );
-  const [longest] = found.toSorted((a, b) => b.waiter.waitedMs - a.waiter.waitedMs);
-  const lines = known
-    .flatMap((it) => (it.kind === "blocked" ? it.chains[0]!.links : []))
-    .flatMap(({ holders }) => holders.map(({ line }) => line));
-  return longest && !lines.includes(holderOf(longest.waiter).line) ? longest : undefined;
+/** Returns the calls that the test has given up on, unless they are among the `shown` steps. */
+export function overdueCalls(
+  { kind }: FailureCategory,
+  evidence: StackEvidence,
+  shown: readonly ShownEvent[] = [],
+) {
+  // At a time limit, handlers wait for many reasons. A test's own deadline is about one call.
+  if (kind !== "noAnswer" || evidence.failure.kind !== "failed") return undefined;
+  const calls = stuckGoroutines(evidence, { isCallOverdue: true });
+  const isShown = calls.steps.every(({ place }) => shown.some((step) => step.place === place));
+  return isShown ? undefined : calls;
 }
 
 const isDispatch = ({ name }: GoFrame) => name.endsWith("(*Service).dispatch");

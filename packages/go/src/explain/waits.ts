@@ -6,7 +6,7 @@ import type { Goroutine } from "../verdict/goroutines.ts";
 import { siteOf } from "../verdict/sites.ts";
 import { holderOf, type WaitChain } from "../verdict/waits.ts";
 import type { RecordedRun } from "./recorded-run.ts";
-import { placeOf } from "../lab/explain/describe/steps.ts";
+import { placeOf } from "./wording.ts";
 
 const purposes: readonly (readonly [RegExp, string])[] = [
   [/Lock/, "for a lock"],

@@ -1,6 +1,7 @@
 // Names the replicas of a lab's service as its reports do.
-import type { ReplicaNotes } from "../replicas/notes.ts";
+
 import { groupOf } from "../explain/recorded-run.ts";
+import type { ReplicaNotes } from "../replicas/notes.ts";
 
 export function nameReplicas({ noted }: ReplicaNotes, hasGroups: boolean): void {
   for (const { replica, label } of noted.values()) {

@@ -8,9 +8,9 @@
 
 import { type RunFailure, withStorySteps } from "@raft-stress/results";
 import { byKind } from "../../../results/test/findings.ts";
+import { RecordedRun } from "../../src/explain/recorded-run.ts";
 import type { GoRun } from "../../src/go-run.ts";
 import { explainFailure } from "../../src/lab/explain/index.ts";
-import { RecordedRun } from "../../src/explain/recorded-run.ts";
 import { parseRecords } from "../../src/recorder/records.ts";
 
 const parts = /^(?:@(\d+) )?(\S+) +(\d+) (\+?\w+) ?(.*)$/;

@@ -3,30 +3,28 @@
 import { isDeepStrictEqual } from "node:util";
 import type { RunEnd } from "@raft-stress/engine/run/runner";
 import {
-  type FailureFinding,
   findingOf,
   leadAt,
   type RunFailure,
   type ShownEvent,
   type TimedVerdict,
   violationSteps,
-  withFindings,
 } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
+import { categorize, type FailureCategory, isStall } from "../../explain/categories.ts";
+import { withExplanation } from "../../explain/explanation.ts";
+import { frameOf, groupOf, isSameServer, RecordedRun } from "../../explain/recorded-run.ts";
 import { type ExecutionRecord, parseRecords } from "../../recorder/records.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
-import { isTesterFile } from "../../verdict/tester-files.ts";
 import type { LabFindings } from "../reader.ts";
 import { factsOf } from "./describe/findings.ts";
 import { stepOf } from "./describe/steps.ts";
 import { cluesFor } from "./rules/by-category.ts";
-import { categorize, type FailureCategory } from "../../explain/categories.ts";
 import { type Clues, mergeClues, type RunEvidence } from "./rules/clues.ts";
+import { heldLock } from "./rules/held-lock.ts";
 import { explainMessages } from "./rules/messages.ts";
 import { labelOf } from "./rules/raft.ts";
 import { erasedSnapshot, hasNothingToApply } from "./rules/snapshots.ts";
-import { heldLock } from "../../explain/stuck.ts";
-import { frameOf, groupOf, isSameServer, RecordedRun } from "../../explain/recorded-run.ts";
 
 /**
  * Adds an explanation to a failed verdict. `run` may lack execution records. `output` is the run's
@@ -76,7 +74,6 @@ function addExplanation(
   output: string,
 ): RunFailure {
   const { run, failure } = evidence;
-  const isStall = category.kind === "noProgress" || category.kind === "noAnswer";
   const observed = cluesFor(category, evidence);
   const traced = observed.isBlocked ? undefined : findingOf(failure, "explanation");
   const label = traced || failure.kind === "violation" ? labelOf(evidence, 0) : undefined;
@@ -87,43 +84,19 @@ function addExplanation(
   const { findings = [], told } = clues;
   const { steps, deciding } = stepsOf(run, clues);
   const leads = [...deciding.map((step) => leadAt("dependence", step)), ...(told?.leads ?? [])];
-  const labgobErrors = new Set(output.match(/^labgob error: .*/gm));
   // Locks are held all the time, which explains nothing about a wrong result.
-  const mayBeBlocked = isStall || (failure.kind === "failed" && !told);
+  const mayBeBlocked = isStall(category) || (failure.kind === "failed" && !told);
   const lock = mayBeBlocked ? heldLock(evidence, findings) : undefined;
-  const found = [...(lock ? [lock] : []), ...findings].flatMap((it) => factsOf(run, it));
-  const facts = [...found, ...labgobErrors];
-  const observation = failure.observed && {
-    ...failure.observed,
-    // If a request or a goroutine is stuck, its own events say more than the servers' states.
-    isStall:
-      isStall &&
-      !failure.symptom &&
-      (category.kind === "noProgress" || !(steps.find((it) => !it.isLogged) ?? told)),
-  };
-  const annotated = withFindings(
-    { ...failure, ...(observation && { observed: observation }) },
-    told && { kind: "story", ...told.story },
-  );
-  if (facts.length + steps.length === 0 && !told) return annotated;
-  const { place: reported, ...rest } = annotated;
-  const [headline, ...others] = failure.statements ?? [failure.reason];
-  const known = traced ?? { sentence: headline!, facts: others };
-  const group = label && run.hasGroups ? `In ${groupOf(label)}, ` : "";
-  const isOwn = !isTesterFile(reported?.split(":")[0] ?? "");
-  const place = isOwn && reported;
-  const explanation: FailureFinding = {
-    kind: "explanation",
-    sentence: group + known.sentence,
-    facts: [...new Set([...facts, ...known.facts])],
-    steps,
-  };
+  const facts = [...(lock ? [lock] : []), ...findings].flatMap((it) => factsOf(run, it));
+  const group = label && run.hasGroups ? groupOf(label) : undefined;
   const delivery =
     failure.symptom?.kind === "applyOrder"
       ? deliveryOf(observed, 0)
-      : failure.plan && failure.kind === "failed" && deliveryOf(observed, run.endMs - 1000);
-  const located = { ...rest, ...(place && { place }), ...(delivery && { delivery }) };
-  return withFindings(located, explanation, { kind: "leads", leads });
+      : failure.plan && failure.kind === "failed"
+        ? deliveryOf(observed, run.endMs - 1000)
+        : undefined;
+  const chosen = { facts, steps, leads, story: told?.story, traced, group, delivery };
+  return withExplanation(failure, category, output, chosen);
 }
 
 /**

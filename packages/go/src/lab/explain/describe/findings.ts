@@ -1,12 +1,12 @@
 // Words the findings of the rules. A sentence says only what the records in its finding show.
 import { formatDuration, formatList } from "@raft-stress/results";
+import { frameOf, framesOf, methodOf, type RecordedRun } from "../../../explain/recorded-run.ts";
+import { blockedText, heldLockText } from "../../../explain/waits.ts";
+import { wrongValueText } from "../../../explain/wording.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { functionOf, lineOf } from "../../../verdict/frames.ts";
-import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import type { Finding } from "../rules/finding.ts";
-import { frameOf, framesOf, methodOf, type RecordedRun } from "../../../explain/recorded-run.ts";
-import { applyText, targetOf, valueText } from "./steps.ts";
-import { blockedText, heldLockText } from "../../../explain/waits.ts";
+import { applyText, targetOf } from "./steps.ts";
 
 export function factsOf(run: RecordedRun, it: Finding): string | readonly string[] {
   const name = ({ server }: ExecutionRecord) => run.name(server);
@@ -78,22 +78,6 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
     case "heldLock":
       return heldLockText(run, it.waiter, it.holder);
   }
-}
-
-function wrongValueText({ expected = "", received, difference, part }: WrongValue): string {
-  if (part !== undefined) {
-    const count = occurrences(received, part);
-    if (difference === "order") return `${valueText(part)} is out of order`;
-    if (difference === "twice")
-      return `${valueText(part)} occurs ${count > 2 ? `${count} times` : "twice"}`;
-    return `${valueText(part)} ${count === 0 ? "is missing" : "should not be in the value"}`;
-  }
-  if (Math.max(expected.length, received.length) <= 20)
-    return `Get returned ${valueText(received)} instead of ${valueText(expected)}`;
-  let index = 0;
-  while (index < expected.length && expected[index] === received[index]) index++;
-  const [want, got] = [expected, received].map((text) => valueText(text.slice(index, index + 20)));
-  return `from character ${index + 1} on, ${want} was expected and ${got} received`;
 }
 
 const phases = [

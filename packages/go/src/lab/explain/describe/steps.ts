@@ -1,11 +1,6 @@
 // Describes records as the steps of an explanation. A step has one clause and a source position.
-import { type ShownEvent, shownPath } from "@raft-stress/results";
-import { formatValue, shorten } from "@raft-stress/timeline";
-import { writeOf } from "../../../recorder/record-contents.ts";
-import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
-import { shortValue } from "../../../recorder/values.ts";
-import type { GoFrame } from "../../../verdict/frames.ts";
-import { siteOf } from "../../../verdict/sites.ts";
+
+import type { ShownEvent } from "@raft-stress/results";
 import type { RecordedRun } from "../../../explain/recorded-run.ts";
 import {
   frameOf,
@@ -16,6 +11,11 @@ import {
   methodOf,
   outermostOf,
 } from "../../../explain/recorded-run.ts";
+import { placeOf, valueText } from "../../../explain/wording.ts";
+import { writeOf } from "../../../recorder/record-contents.ts";
+import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
+import type { GoFrame } from "../../../verdict/frames.ts";
+import { siteOf } from "../../../verdict/sites.ts";
 import {
   contentOf,
   fieldsOf,
@@ -26,18 +26,6 @@ import {
   snapshotIndexOf,
 } from "../run/values.ts";
 import { type AssignmentRecord, fieldNamesOf } from "../run/writes.ts";
-
-/** Every step of every operation needs a place, and records share their frames. */
-const places = new WeakMap<object, string>();
-
-export function placeOf(frame: Pick<GoFrame, "file" | "line">): string {
-  if (!places.has(frame)) places.set(frame, `${shownPath(frame.file)}:${frame.line}`);
-  return places.get(frame)!;
-}
-
-/** Formats a value as `logs` does, without its middle if it is long. */
-export const valueText = (value: Value, maxLength = 32): string =>
-  shorten(formatValue(shortValue(value)), maxLength);
 
 /** `fields` are the relevant ones of its message. `text` replaces the default description. */
 export function stepOf(

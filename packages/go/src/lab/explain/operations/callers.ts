@@ -2,9 +2,10 @@
 import { meaningOf, outcomeOf } from "@raft-stress/checks/operations";
 import { addTo } from "@raft-stress/system/groups";
 import type { Operation, Step } from "@raft-stress/timeline";
-import type { ExecutionRecord } from "../../../recorder/records.ts";
-import { messageText, operationText, valueText } from "../describe/steps.ts";
 import { frameOf, goroutineOf, methodOf, type RecordedRun } from "../../../explain/recorded-run.ts";
+import { valueText } from "../../../explain/wording.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
+import { messageText, operationText } from "../describe/steps.ts";
 import { contentOf, leavesOf } from "../run/values.ts";
 import { replicaOf, stepAt } from "./steps.ts";
 

@@ -1,8 +1,8 @@
 // Finds the assignment with which a service has executed an operation.
 import { type Apply, appliesOf, isAt, type Operation, type Step } from "@raft-stress/timeline";
+import { countBefore, isInRaftPackage, type RecordedRun } from "../../../explain/recorded-run.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { assignmentText } from "../describe/steps.ts";
-import { countBefore, isInRaftPackage, type RecordedRun } from "../../../explain/recorded-run.ts";
 import { contentOf, lengthOf } from "../run/values.ts";
 import { type AssignmentRecord, fieldNamesOf } from "../run/writes.ts";
 import { recordAt, stepAt } from "./steps.ts";

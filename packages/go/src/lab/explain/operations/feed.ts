@@ -2,10 +2,6 @@
 
 import { EntryLinker, minWaitMs, type Owner, soleOwner } from "@raft-stress/checks/operations";
 import type { Attempt, Operation, Progress, ServiceHistory } from "@raft-stress/timeline";
-import { type ExecutionRecord, parseRecords } from "../../../recorder/records.ts";
-import type { Endpoints } from "../../endpoints.ts";
-import { messageText } from "../describe/steps.ts";
-import { fieldNamesIn, isStatus } from "../rules/clues.ts";
 import {
   goroutineOf,
   groupOf,
@@ -16,6 +12,10 @@ import {
   type Rpc,
   serverId,
 } from "../../../explain/recorded-run.ts";
+import { type ExecutionRecord, parseRecords } from "../../../recorder/records.ts";
+import type { Endpoints } from "../../endpoints.ts";
+import { messageText } from "../describe/steps.ts";
+import { fieldNamesIn, isStatus } from "../rules/clues.ts";
 import { contentOf, indexOf, leavesOf, lengthOf, snapshotIndexOf } from "../run/values.ts";
 import { Callers } from "./callers.ts";
 import { addHandlerEffects, effectOf } from "./effects.ts";

@@ -1,7 +1,7 @@
 // Relates the names that the network has for servers to the labels of their records.
 import type { Progress, Replica } from "@raft-stress/timeline";
-import type { Endpoints } from "../../endpoints.ts";
 import type { RecordedRun } from "../../../explain/recorded-run.ts";
+import type { Endpoints } from "../../endpoints.ts";
 import { replicaOf } from "./steps.ts";
 
 export interface Servers {

@@ -1,9 +1,5 @@
 // Converts between a lab's records and the steps of its operations.
 import type { Replica, ServerStep, Step } from "@raft-stress/timeline";
-import type { ExecutionRecord } from "../../../recorder/records.ts";
-import type { ServerLabel } from "../../../verdict/frames.ts";
-import { packageOf } from "../../../verdict/frames.ts";
-import { stepOf } from "../describe/steps.ts";
 import {
   countBefore,
   frameOf,
@@ -12,6 +8,10 @@ import {
   isSameServer,
   type RecordedRun,
 } from "../../../explain/recorded-run.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
+import type { ServerLabel } from "../../../verdict/frames.ts";
+import { packageOf } from "../../../verdict/frames.ts";
+import { stepOf } from "../describe/steps.ts";
 
 export function stepAt(
   run: RecordedRun,

@@ -3,15 +3,16 @@
 import type { ToldStory } from "@raft-stress/checks/operations";
 import { findingOf } from "@raft-stress/results";
 import { appliesOf } from "@raft-stress/timeline";
+import type { FailureCategory } from "../../../explain/categories.ts";
+import { isInGroup } from "../../../explain/recorded-run.ts";
+import { overdueCalls, stuckGoroutines } from "../../../explain/stuck.ts";
 import { type ExecutionRecord, isPanicOfTestedCode } from "../../../recorder/records.ts";
 import { ownFrames } from "../../../verdict/frames.ts";
 import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import { triggerText } from "../describe/steps.ts";
 import { operationsIn } from "../operations/feed.ts";
 import { recordAt } from "../operations/steps.ts";
-import { isInGroup } from "../../../explain/recorded-run.ts";
 import { indexOf, isEqual, snapshotIndexOf } from "../run/values.ts";
-import type { FailureCategory } from "../../../explain/categories.ts";
 import { type Clues, mergeClues, type RunEvidence, show, showDeciding } from "./clues.ts";
 import { duplicateIndex } from "./corruption.ts";
 import { contradictionIn } from "./history.ts";
@@ -21,7 +22,6 @@ import { labelOf, loweredTerm, showDelivery, traceClues, unsavedState } from "./
 import { latencyBreakdown } from "./slowness.ts";
 import { lastCompaction, unreadSnapshot } from "./snapshots.ts";
 import { busiestSender, missedHeartbeat, stalledField, stallFromRecords } from "./stall.ts";
-import { stuckGoroutines } from "../../../explain/stuck.ts";
 import { lostVote } from "./votes.ts";
 
 /** A test that rejects a result fails within this time. */
@@ -29,13 +29,7 @@ const maxCheckMs = 5;
 
 export function cluesFor(category: FailureCategory, evidence: RunEvidence): Clues {
   const clues = mergeClues(loweredTerm(evidence), observedBy(category, evidence));
-  // At a time limit, handlers wait for many reasons. A test's own deadline is about one call.
-  if (category.kind !== "noAnswer" || evidence.failure.kind !== "failed") return clues;
-  const handlers = stuckGoroutines(evidence, { isCallOverdue: true });
-  const isShown = handlers.steps?.every(({ place }) =>
-    clues.steps?.some((step) => step.place === place),
-  );
-  return isShown ? clues : mergeClues(clues, handlers);
+  return mergeClues(clues, overdueCalls(category, evidence, clues.steps));
 }
 
 function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {

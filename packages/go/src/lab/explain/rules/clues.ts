@@ -1,27 +1,21 @@
 import type { ToldStory } from "@raft-stress/checks/operations";
-import type { RunFailure, ShownEvent } from "@raft-stress/results";
+import type { ShownEvent } from "@raft-stress/results";
 import type { RaftLayout, TraceEntry } from "@raft-stress/timeline";
+import type { StackEvidence } from "../../../explain/stuck.ts";
 import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
 import type { Endpoints } from "../../endpoints.ts";
-import type { RecordedRun } from "../../../explain/recorded-run.ts";
 import { fieldsOf } from "../run/values.ts";
 import type { Finding } from "./finding.ts";
 
 /** Everything that is known about a failed run. */
-export interface RunEvidence {
-  readonly failure: RunFailure;
-  readonly run: RecordedRun;
+export interface RunEvidence extends StackEvidence {
   readonly entries: readonly TraceEntry[];
   readonly layout?: RaftLayout | undefined;
   readonly endpoints?: Endpoints | undefined;
   readonly startMs?: number | undefined;
   /** The process and the goroutine that panicked or called log.Fatal. */
   readonly crash?: readonly [number, Goroutine] | undefined;
-  /** The goroutines of each process at the failure. */
-  readonly processes: readonly (readonly Goroutine[])[];
-  /** The time of `processes`, if the records end earlier. */
-  readonly stacksAtMs?: number | undefined;
 }
 
 /** What a rule has chosen from the evidence. */

@@ -1,7 +1,8 @@
 // Detects state corruption, after which a service can fail in arbitrary ways. A correct lab has
 // none.
-import type { ExecutionRecord } from "../../../recorder/records.ts";
+
 import { type RecordedRun, serverId } from "../../../explain/recorded-run.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { isEqual } from "../run/values.ts";
 import { type Clues, mergeClues, show } from "./clues.ts";
 

@@ -1,9 +1,9 @@
 // Finds the conditions that keep a loop going round while the test waits for it.
 import { groupBy } from "@raft-stress/system/groups";
+import { frameOf, framesOf } from "../../../explain/recorded-run.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { awaitedBy } from "../../../verdict/hang.ts";
 import { testGoroutine } from "../../../verdict/test-goroutine.ts";
-import { frameOf, framesOf } from "../../../explain/recorded-run.ts";
 import { isEqual } from "../run/values.ts";
 import { type Clues, mergeClues, type RunEvidence, showDeciding } from "./clues.ts";
 

@@ -13,11 +13,11 @@ import {
   type Operation,
   type ServiceHistory,
 } from "@raft-stress/timeline";
+import { frameOf, isInRaftPackage, type RecordedRun } from "../../../explain/recorded-run.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { GoFrame } from "../../../verdict/frames.ts";
 import { isRepeated } from "../operations/feed.ts";
 import { recordAt } from "../operations/steps.ts";
-import { frameOf, isInRaftPackage, type RecordedRun } from "../../../explain/recorded-run.ts";
 import { snapshotIndexOf } from "../run/values.ts";
 import { type AssignmentRecord, fieldNamesOf, isStateWrite, sinceBoot } from "../run/writes.ts";
 import {

@@ -1,10 +1,10 @@
 // Finds the records, and so the lines, of the events that the checks have chosen from the trace.
 import { explainingSteps, type ShownEvent, type Symptom } from "@raft-stress/results";
 import type { LayoutPart } from "@raft-stress/timeline";
+import { isSameServer, outermostOf, type RecordedRun } from "../../../explain/recorded-run.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { ServerLabel } from "../../../verdict/frames.ts";
 import { literalOf } from "../describe/steps.ts";
-import { isSameServer, outermostOf, type RecordedRun } from "../../../explain/recorded-run.ts";
 import { absence } from "../run/tally.ts";
 import { indexOf, isEqual } from "../run/values.ts";
 import { fieldNamesOf, lastChange, lastLowering, sinceBoot, writesTo } from "../run/writes.ts";

@@ -1,7 +1,7 @@
 import { acceptedAttempt, type Operation } from "@raft-stress/timeline";
+import type { RecordedRun, Rpc } from "../../../explain/recorded-run.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { recordAt } from "../operations/steps.ts";
-import type { RecordedRun, Rpc } from "../../../explain/recorded-run.ts";
 import { contentOf, fieldsOf, isEqual } from "../run/values.ts";
 import { type Clues, fieldNamesIn, isStatus, mergeClues, show } from "./clues.ts";
 

@@ -1,7 +1,7 @@
 // Detects bugs in how a server creates, persists and restores its snapshots.
 import { findingOf } from "@raft-stress/results";
-import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { isInRaftPackage, isSameServer, type RecordedRun } from "../../../explain/recorded-run.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { absence } from "../run/tally.ts";
 import { indexOf, lengthOf } from "../run/values.ts";
 import { isStateWrite } from "../run/writes.ts";

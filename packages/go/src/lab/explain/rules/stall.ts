@@ -1,8 +1,6 @@
 // Finds where a cluster stalls, or sends too many requests.
 import { findingOf } from "@raft-stress/results";
 import { addTo } from "@raft-stress/system/groups";
-import type { ExecutionRecord } from "../../../recorder/records.ts";
-import { lineOf } from "../../../verdict/frames.ts";
 import type { RecordedRun, Rpc } from "../../../explain/recorded-run.ts";
 import {
   frameOf,
@@ -12,6 +10,8 @@ import {
   isRaftCall,
   isSameServer,
 } from "../../../explain/recorded-run.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
+import { lineOf } from "../../../verdict/frames.ts";
 import { absence, tally } from "../run/tally.ts";
 import { fieldsOf } from "../run/values.ts";
 import { lastLowering, sinceBoot, writesTo } from "../run/writes.ts";

@@ -1,7 +1,8 @@
 // The only source of the counts and absences that an explanation states. A long run loses its early
 // records, so what is missing from them may still have happened.
-import type { ExecutionRecord } from "../../../recorder/records.ts";
+
 import { countBefore, type RecordedRun } from "../../../explain/recorded-run.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 
 /** Only a truncated run loses these. */
 type LastingKind = "call" | "save" | "load";

@@ -1,7 +1,7 @@
 // Finds the assignments to a server's fields, by the names that their targets have.
 import { isFieldOf, type LayoutPart, type RaftLayout } from "@raft-stress/timeline";
-import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { RecordedRun } from "../../../explain/recorded-run.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 
 export type AssignmentRecord = ExecutionRecord<"set">;
 
