@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { compileTests, GoRunner } from "../packages/go/dist/index.js";
+import { labKind } from "../packages/go/dist/lab/kind.js";
 
 const directory = fileURLToPath(new URL("../examples/go-lab/raft", import.meta.url));
 const outcomes = fileURLToPath(new URL("../packages/go/test/fixtures/outcomes", import.meta.url));
@@ -41,8 +42,14 @@ async function withProcesses(scratch) {
 
 /** Returns the mean processor time of a round of tests, including that of this process. */
 async function onVirtualClock(directory, pattern, rounds, scratch) {
-  const tests = await compileTests({ directory, tags: undefined });
-  const runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 600_000 });
+  const tests = await compileTests({ kinds: [labKind], directory, tags: undefined });
+  const runner = new GoRunner({
+    kinds: [labKind],
+    tests,
+    directory,
+    workers: 1,
+    timeoutMs: 600_000,
+  });
   try {
     const names = (await runner.list()).filter((name) => pattern.test(name));
     const round = async (number) => {

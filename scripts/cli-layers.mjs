@@ -23,7 +23,7 @@ const knowSubjects = [
 /** The entry points of the Go packages whose values may be imported outside subjects/go. */
 const sharedGoEntries = {
   // The syntax of Go's options is checked before a subject is chosen, and `merge` has no subject.
-  "options/": ["arguments", "names", "variation"],
+  "options/": ["arguments", "lab-names", "names", "variation"],
   "running/conclusion.ts": ["variation"],
   "running/tests-without-end.ts": ["arguments"],
   // Any command may run `go test`, and all processes have the same log limit and variable hashes.
@@ -53,11 +53,12 @@ export function whyForbidden(from, to, isType) {
   const layerOf = (/** @type {string} */ file) => layers.indexOf(file.replace(/\/.*/, ""));
   if (layerOf(from) < 0) return "its directory is not one of the layers";
   if (layerOf(to) > layerOf(from)) return "that is a higher layer";
-  const subject = subjectOf(to);
-  if (subject !== undefined && subject !== subjectOf(from) && !knowSubjects.includes(from))
+  const [subject, own = ""] = [subjectOf(to), subjectOf(from)];
+  // The kinds of Go tests plug into subjects/go, and go-kinds lists them.
+  const isPlugged = own === "go-kinds" || (own.startsWith("go-") && subject === "go");
+  if (subject !== undefined && subject !== own && !isPlugged && !knowSubjects.includes(from))
     return "ask the interfaces Subject and Suite, or move shared code to subjects/process";
-  if (!/^@raft-stress\/(?:go|engine)\b/.test(to) || isType || subjectOf(from) === "go")
-    return undefined;
+  if (!/^@raft-stress\/(?:go|engine)\b/.test(to) || isType || /^go\b/.test(own)) return undefined;
   const isShared = Object.entries(sharedGoEntries).some(
     ([path, entries]) => from.startsWith(path) && entries.includes(to.split("/").at(-1) ?? ""),
   );

@@ -59,11 +59,12 @@ const shared = {
 const commonJsImportMeta =
   'const importMeta = { url: require("node:url").pathToFileURL(__filename) };';
 
+const goKinds = "cli/dist/subjects/go-kinds/";
 /** The threads of Go tests: for each bundle, its main module and the file that Piscina loads. */
 const goThreads = [
-  { bundle: "go-native", main: "workers/native.js", loader: "native-worker" },
-  { bundle: "go-wasm", main: "workers/wasm.js", loader: "wasm-worker" },
-  { bundle: "go-explain", main: "lab/explain/worker.js", loader: "explain-worker" },
+  { bundle: "go-native", main: `${goKinds}native-worker.js`, loader: "go/dist/native-worker" },
+  { bundle: "go-wasm", main: `${goKinds}wasm-worker.js`, loader: "go/dist/wasm-worker" },
+  { bundle: "go-explain", main: "go/dist/lab/explain/worker.js", loader: "go/dist/explain-worker" },
 ];
 
 for (const name of readdirSync(dist)) if (name.includes(".cache")) rmSync(dist + name);
@@ -100,7 +101,7 @@ const bundles = await Promise.all([
     ...shared,
     entryPoints: [
       { in: `${dist}main-modules.js`, out: "command" },
-      ...goThreads.map(({ bundle, main }) => ({ in: `${packages}go/dist/${main}`, out: bundle })),
+      ...goThreads.map(({ bundle, main }) => ({ in: packages + main, out: bundle })),
     ],
     outdir: dist,
     outExtension: { ".js": ".cjs" },
@@ -157,7 +158,7 @@ const bundles = await Promise.all([
         contents: `module.exports = require("../dist/bundles.js").loadBundle("${bundle}");`,
         resolveDir: here,
       },
-      outfile: `${packages}go/dist/${loader}.cjs`,
+      outfile: `${packages}${loader}.cjs`,
       format: "cjs",
       banner: { js: `"use strict"; ${commonJsImportMeta}` },
     }),

@@ -1,37 +1,13 @@
-// Parses and validates plans in either language (labs or real servers), for user input and
-// shrinking.
+import { BadPlan, type Language, parseSteps, type Step } from "@raft-stress/plans";
 
-import type { Language, Step } from "@raft-stress/plans";
-import { BadPlan, isValid, labLanguage, parseSteps } from "@raft-stress/plans";
-import { clusterLanguage } from "./servers/steps.ts";
-
-export { type PlanSupport, planOf, planTestsIn } from "./lab/plans/tests.ts";
-
-/**
- * Returns the plan language, for labs or for real servers, that the first step implies. Throws
- * BadPlan.
- */
-export function languageOf([first]: readonly (readonly string[])[]): Language {
-  const startsPlanIn = ({ definitions }: Language) =>
-    definitions[first![0]!.toLowerCase()]?.position === 0;
-  const language = [labLanguage, clusterLanguage].find(startsPlanIn);
-  if (language !== undefined) return language;
+/** Parses a user's plan in the language that its first step implies. Throws BadPlan. */
+export function parsePlan(languages: readonly Language[], text: string): readonly Step[] {
+  const [first = ""] = text.trim().split(/\s/, 1);
+  const verb = first.split(":")[0]!.toLowerCase();
+  const language = languages.find(({ definitions }) => definitions[verb]?.position === 0);
+  if (language !== undefined) return parseSteps(language, text);
   throw new BadPlan(
     "it must begin with a step such as servers:3, or cluster:3 for real servers, " +
-      `not with '${first!.join(":")}'`,
+      `not with '${first}'`,
   );
-}
-
-/**
- * Removing a step can make a plan invalid, for example if a later step refers to a server that the
- * removed step added.
- */
-export function isValidPlan(steps: readonly Step[]): boolean {
-  return isValid(languageOf(steps), steps);
-}
-
-/** Throws BadPlan. */
-export function parsePlan(text: string): readonly Step[] {
-  const [first = ""] = text.trim().split(/\s/, 1);
-  return parseSteps(languageOf([first.split(":")]), text);
 }

@@ -7,12 +7,13 @@ import type { EngineJob, EngineOptions, EngineRun } from "@raft-stress/engine/ru
 import type { Scope } from "@raft-stress/timeline";
 import type { CompiledTests } from "./compile.ts";
 import type { AssertionMode } from "./kind/assertions.ts";
-import type { LabFindings } from "./lab/reader.ts";
+import type { KindFindings, TestKind } from "./kind/test-kind.ts";
 import type { EventNumbering } from "./recorder/event-numbering.ts";
-import type { ServerFindings } from "./servers/reader.ts";
 
 export interface GoRunnerOptions extends Omit<EngineOptions, "instrument" | "workerFile"> {
   readonly tests: CompiledTests;
+  /** Those with which the tests were compiled. The worker threads must have them too. */
+  readonly kinds: readonly TestKind[];
   /** The names of invariants whose violations are ignored. */
   readonly skippedInvariants?: readonly string[] | undefined;
   /**
@@ -56,7 +57,8 @@ export interface GoJob extends EngineJob {
   readonly skippedInvariants?: readonly string[] | undefined;
 }
 
-export interface GoRun extends Omit<EngineRun, "findings">, LabFindings, ServerFindings {
+/** A run also has the findings of its own kind, whose types that kind declares. */
+export interface GoRun extends Omit<EngineRun, "findings">, KindFindings {
   /** Whether the race detector was left out because the test takes too long with it. */
   readonly ranWithoutRaceDetector?: boolean;
   /** Whether the run had already failed when it was stopped, so that no fallback may replace it. */

@@ -17,20 +17,14 @@ import {
 import { compileTests } from "./compile.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 import { observingEnvironment } from "./kind/state.ts";
-import type { KindFindings, RecordedBinaries, StateUse, TestKind } from "./kind/test-kind.ts";
-import {
-  createReader,
-  instrumentWith,
-  kindOf,
-  type PackageFacts,
-  type ReaderConfig,
-} from "./kinds.ts";
-import { noLab } from "./lab/instrumentation.ts";
-import { inferenceLine, withAdvice } from "./lab/recognition/advice.ts";
-import { confirmed } from "./lab/recognition/confirm.ts";
-import { withoutInferences } from "./lab/recognition/handlers.ts";
-import { layoutOf } from "./lab/recognition/layout.ts";
-import { type Recognition, recognise } from "./lab/recognition/recognise.ts";
+import type {
+  KindFindings,
+  PackageFacts,
+  RecordedBinaries,
+  StateUse,
+  TestKind,
+} from "./kind/test-kind.ts";
+import { createReader, instrumentWith, kindOf, type ReaderConfig } from "./kinds.ts";
 import { openEngine } from "./open-engine.ts";
 import { type ReplicaRequest, replicaEnvironment } from "./replicas/comparison.ts";
 import { SimulationLimits } from "./simulation-limits.ts";
@@ -54,6 +48,7 @@ export class GoRunner {
   readonly undetected = new Set<string>();
   /** Build information about the test binary and about the programs that the tests spawned. */
   readonly binaries: object[];
+  readonly kinds: readonly TestKind[];
   readonly #options: GoRunnerOptions;
   readonly #engine: BaseRunner;
   /** Those without the race detector, and those with code hooks. They are built on demand. */
@@ -66,23 +61,18 @@ export class GoRunner {
   readonly #stopWatching: (() => void) | undefined;
   readonly #fileOfLine: ReturnType<typeof lineFileResolver>;
   #known: PackageFacts;
-  #recognition: Recognition;
-  /** Where the fields of a lab's messages are. It has inferences only once they are confirmed. */
-  #layout: string;
 
   constructor(options: GoRunnerOptions) {
     this.#options = options;
     this.timeoutMs = options.timeoutMs;
     this.#limits = new SimulationLimits(options.tests.engine);
     this.#fileOfLine = lineFileResolver(options.tests.root);
-    // Leave the handlers out, because each run's reader gets a copy of `known` and needs none.
-    const { handlers = [], ...known } = { ...noLab, ...options.tests.placed };
-    this.#known = known;
-    this.#recognition = recognise(handlers, options.names);
-    this.#layout = layoutOf(withoutInferences(this.#recognition.rpcs));
+    this.kinds = options.kinds;
+    this.#known = { isLab: false, ...options.tests.placed };
+    for (const kind of this.kinds) this.learn(kind.derivedFacts?.(this.#known, options.names));
     this.binaries = [options.tests.placed];
     const onProgram = (placed: object) => this.binaries.push(placed);
-    const instrument = instrumentWith(options.tests.observesAssertions, options.names);
+    const instrument = instrumentWith(this.kinds, options.tests.observesAssertions, options.names);
     this.#engine = openEngine({ ...options, instrument, onProgram });
     const { tests, onBusyLoop } = options;
     this.#stopWatching = onBusyLoop && watchBusyLoops(tests.file, onBusyLoop);
@@ -106,8 +96,8 @@ export class GoRunner {
     return this.#options.skippedInvariants ?? [];
   }
 
-  kindOf(test: string): TestKind<PackageFacts> {
-    return kindOf(test, this.#known);
+  kindOf(test: string): TestKind {
+    return kindOf(this.kinds, test, this.#known);
   }
 
   canNoteBranches(test: string): boolean {
@@ -121,7 +111,7 @@ export class GoRunner {
   }
 
   /** Makes the results of a trial run available to later plans and verdicts. */
-  learn(facts: Partial<PackageFacts>): void {
+  learn(facts: object | undefined): void {
     this.#known = { ...this.#known, ...facts };
   }
 
@@ -139,25 +129,9 @@ export class GoRunner {
     return names;
   }
 
-  /**
-   * Runs some of a lab's `tests`, if inferences about its messages need to be confirmed. Returns a
-   * line about what was inferred, warnings about --go-names, and the jobs that have failed. It must
-   * precede all other runs.
-   */
-  async recogniseMessages(tests: readonly string[], outputFile: string) {
-    const { rpcs, unused } = this.#recognition;
-    this.#layout = layoutOf(rpcs);
-    const failedJobs: Pick<GoJob, "test" | "seed" | "variation">[] = [];
-    const result = await confirmed(rpcs, tests, async (job) => {
-      const { calls = [], verdict } = await this.#runWith(this.#engine, { ...job, outputFile });
-      rmSync(outputFile, { force: true });
-      // A correct test may need more than the time limit of these runs.
-      if (verdict.failure && verdict.failure.kind !== "timeout") failedJobs.push(job);
-      return calls;
-    });
-    this.#recognition = { ...this.#recognition, rpcs: result };
-    this.#layout = layoutOf(result);
-    return { inferred: inferenceLine(this.#recognition), warnings: unused, failedJobs };
+  /** Executes a trial run exactly once. Unlike `run`, it hides no secrets. */
+  runOnce(job: GoJob): Promise<GoRun> {
+    return this.#runWith(this.#engine, job);
   }
 
   async run(job: GoJob): Promise<GoRun> {
@@ -174,14 +148,12 @@ export class GoRunner {
     const whyRealTime = await this.#whyBeyondLimits(job, first);
     if (whyRealTime !== undefined)
       return { ...first, stopped: "unsimulated", whyRealTime, failedBeforeStop: false };
-    const plain = await this.#withConfirmedReplicas(job, first);
-    const run = plain.gaps ? { ...plain, gaps: withAdvice(plain.gaps, this.#recognition) } : plain;
-    return this.#withReachedBlocks(run);
+    return this.#withReachedBlocks(await this.#withConfirmedReplicas(job, first));
   }
 
   /** Judges the output of a run again, as that of another job. */
   judge(job: Partial<GoJob> & Pick<GoJob, "test">, run: GoRun, output: string): Verdict {
-    return createReader(this.#setupOf(job).reading).finish(run, output).verdict;
+    return createReader(this.kinds, this.#setupOf(job).reading).finish(run, output).verdict;
   }
 
   #withReachedBlocks(run: GoRun): GoRun {
@@ -262,7 +234,7 @@ export class GoRunner {
   }
 
   async #newEngine(hooked: RecordedBinaries, race: boolean): Promise<BaseRunner> {
-    const { directory, tags, names, checksState, onCompileHooks } = this.#options;
+    const { directory, kinds, tags, names, checksState, onCompileHooks } = this.#options;
     const { engine, coverage, hasDebugInformation: debug, goMinorVersion } = this.#options.tests;
     const { observesAssertions = false } = this.#options.tests;
     if (hooked !== "none" && goMinorVersion < minRecordedGo)
@@ -277,9 +249,15 @@ export class GoRunner {
     const isSameBinary = !hooks && race === this.hasRaceDetector;
     const tests = isSameBinary
       ? this.#options.tests
-      : await compileTests({ ...request, ...hooks, checksState, signal: this.#closing.signal });
+      : await compileTests({
+          ...request,
+          ...hooks,
+          kinds,
+          checksState,
+          signal: this.#closing.signal,
+        });
     if (hooks) this.learn({ nodeLayout: tests.nodeLayout });
-    const instrument = instrumentWith(observesAssertions, names, hooked !== "none");
+    const instrument = instrumentWith(this.kinds, observesAssertions, names, hooked !== "none");
     const runner = openEngine({ ...this.#options, tests, instrument }, this.#engine.files);
     // The watchdog needs an earlier run to recognise a loop that occupies the processor.
     await runner.list(this.#setupOf({ test: "" }));
@@ -292,7 +270,8 @@ export class GoRunner {
     const { findings, ...run } = await engine.run({ ...job, timeoutMs }, setup);
     const output = () => wholeOutput(job.outputFile, run.output);
     // There are no findings if the run never began, or if its worker thread had to be ended.
-    const found = (findings as KindFindings) ?? createReader(setup.reading).finish(run, output());
+    const found =
+      (findings as KindFindings) ?? createReader(this.kinds, setup.reading).finish(run, output());
     const verdict = run.stopped && verdictBeforeStop({ run, output: output() }, found.verdict);
     return {
       ...run,
@@ -338,7 +317,7 @@ export class GoRunner {
       ...(stateUse && observingEnvironment),
       ...replicaEnvironment(replicas, this.#known.isLab),
       ...kind.environment?.(variation, this.#known),
-      RAFT_STRESS_NAMES: this.#layout,
+      RAFT_STRESS_NAMES: this.#known.messageLayout ?? "",
     };
     const profile = { ...kind.profile(test, plan), fileOfLine: this.#fileOfLine };
     return { profile, environment, reading };

@@ -1,36 +1,27 @@
-// The list of all kinds of Go tests. Both the main thread and the workers load it.
+// Applies a list of test kinds to a build and to a run. The main thread and the workers load this.
 
-import type { Build, Instrument } from "@raft-stress/engine/build/instrumentation";
+import type { Instrument } from "@raft-stress/engine/build/instrumentation";
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import { setCheckouts } from "@raft-stress/results";
-import { type AssertionFacts, withAssertionHooks } from "./assertions/instrumentation.ts";
+import { withAssertionHooks } from "./assertions/instrumentation.ts";
 import { type AssertionMode, readerWithAssertions } from "./kind/assertions.ts";
 import { plainKind, scheduleHooks } from "./kind/plain.ts";
-import type { KindFindings, ReadRequest, TestKind } from "./kind/test-kind.ts";
-import { isLabBuild, type LabFacts } from "./lab/instrumentation.ts";
-import { labKind } from "./lab/kind.ts";
-import { type OwnRaftFacts, withStateHooks } from "./raft/observer/instrumentation.ts";
-import { type RecorderFacts, withCodeHooks } from "./recorder/instrumentation.ts";
-import { serversKind } from "./servers/kind.ts";
-import type { ServerFacts } from "./servers/reader.ts";
+import type { KindFindings, PackageFacts, ReadRequest, TestKind } from "./kind/test-kind.ts";
+import { withStateHooks } from "./raft/observer/instrumentation.ts";
+import { withCodeHooks } from "./recorder/instrumentation.ts";
 import { anyCause } from "./verdict/any-cause.ts";
 import { logCallsIn } from "./verdict/log-calls.ts";
 import type { VerdictContext } from "./verdict/outcome.ts";
 
-/** What the kinds have learned about a package. */
-export type PackageFacts = LabFacts & ServerFacts & AssertionFacts & RecorderFacts & OwnRaftFacts;
-
-/** From the most general to the most specific. */
-export const kinds: readonly TestKind<PackageFacts>[] = [plainKind, labKind, serversKind];
-
-export function kindOf(test: string, known: PackageFacts): TestKind<PackageFacts> {
-  return kinds.findLast((kind) => kind.owns(test, known))!;
+export function kindOf(kinds: readonly TestKind[], test: string, known: PackageFacts): TestKind {
+  return kinds.findLast((kind) => kind.owns(test, known)) ?? plainKind;
 }
 
 /**
  * Without `observesAssertions`, assertions are hooked only for kinds that judge them by default.
  */
 export function instrumentWith(
+  kinds: readonly TestKind[],
   observesAssertions = false,
   names?: string,
   codeHooks = false,
@@ -40,21 +31,16 @@ export function instrumentWith(
     const build = { ...unnamed, names };
     const { tested } = build;
     const own = kinds.reduce((inner, kind) => kind.instrument(build, inner), scheduleHooks(build));
-    // A lab has no second binary, so its observer is always there, and idle until it is asked for.
-    const needsObserver = isLabBuild(build) || (tested !== undefined && (codeHooks || checksState));
-    const all = needsObserver && !isForServers(build) ? withStateHooks(build, own) : own;
+    const needsObserver =
+      kinds.map((kind) => kind.needsObserver?.(build)).findLast((needs) => needs !== undefined) ??
+      (tested !== undefined && (codeHooks || checksState));
+    const all = needsObserver ? withStateHooks(build, own) : own;
     const isDefault =
       tested !== undefined &&
       kinds.some((kind) => kind.judgesAssertions && kind.addedTests(tested).length > 0);
     const judged = observesAssertions || isDefault ? withAssertionHooks(build, all) : all;
     return codeHooks ? withCodeHooks(build, judged) : judged;
   };
-}
-
-/** Real servers decide themselves which of their binaries get the observer. */
-function isForServers({ tested, startedBy }: Build): boolean {
-  if (tested !== undefined) return serversKind.addedTests(tested).length > 0;
-  return (startedBy as ServerFacts | undefined)?.clusterTests !== undefined;
 }
 
 /** A `ReadRequest` without functions, so that it can be sent to a worker thread. */
@@ -66,11 +52,14 @@ export interface ReaderConfig extends Omit<ReadRequest, "context" | "assertions"
   readonly context: Omit<VerdictContext, "causeIn">;
 }
 
-export function createReader(reading: unknown): RunReader<KindFindings> {
+export function createReader(
+  kinds: readonly TestKind[],
+  reading: unknown,
+): RunReader<KindFindings> {
   const { known, directory, checkouts, context, assertionMode, ...rest } = reading as ReaderConfig;
   setCheckouts(checkouts);
   const causeIn = (output: string) => anyCause(output, logCallsIn(directory));
-  const kind = kindOf(context.test, known);
+  const kind = kindOf(kinds, context.test, known);
   const request = { ...rest, context: { ...context, causeIn } };
   return known.observesAssertions
     ? readerWithAssertions(kind, assertionMode, request, known)

@@ -4,7 +4,7 @@ import type { BaseRunner } from "@raft-stress/engine/run/base-runner";
 import type { EngineOptions } from "@raft-stress/engine/run/runner";
 import { WasmRunner } from "@raft-stress/engine/wasm/runner";
 
-/** Starts the engine for which the tests were compiled, with our bundle of `workers/`. */
+/** Starts the engine for which the tests were compiled, with the command's bundle of `workers/`. */
 export function openEngine(
   options: Omit<EngineOptions, "workerFile">,
   files?: BaseRunner["files"],

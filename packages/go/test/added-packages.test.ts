@@ -1,13 +1,10 @@
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { has } from "../../../scripts/programs.mjs";
 import { withFixedDirectories } from "../../engine/src/build/added-packages.ts";
 import type { GoPackage } from "../../engine/src/build/packages.ts";
 import type { BuildTarget } from "../../engine/src/build/target.ts";
-import { compileTests } from "../src/compile.ts";
 
 /** Moves the package `raftStressPlan` of a new module. */
 function move({ settings = {}, flags = [] as string[], subdirectory = "other" } = {}) {
@@ -43,11 +40,4 @@ it.each([
   ["a real directory of that name", { subdirectory: "raftStressPlan" }],
 ])("leaves it in place with %s", (_, module) => {
   expect(move(module).moved).toBeUndefined();
-});
-
-// If the go tool refused the module, the package would be compiled in place without a message.
-it.runIf(has("go"))("compiles the driver of a lab in the fixed directory", async () => {
-  const directory = fileURLToPath(new URL("../../../examples/go-lab/raft", import.meta.url));
-  const { file } = await compileTests({ directory, tags: undefined });
-  expect(readFileSync(file).includes("/raft-stress-added/")).toBe(true);
 });

@@ -66,7 +66,7 @@ it("a violation in the state does not hide a failed assertion", () => {
     stateCheck: { type: "checked", violation },
   });
   const kind = { reader: () => ({ finish }) } as unknown as TestKind;
-  const reader = readerWithAssertions(kind, "on", {} as ReadRequest, {});
+  const reader = readerWithAssertions(kind, "on", {} as ReadRequest, { isLab: false });
   reader.take('["assertion","Always",false,"a",1,{}]\n3\tmain.f\t/p.go', 0);
   expect(reader.finish({} as never, "").verdict.failure).toMatchObject({
     ...violation,

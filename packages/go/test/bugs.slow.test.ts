@@ -10,6 +10,7 @@ import { has } from "../../../scripts/programs.mjs";
 import { TraceHistory } from "../../checks/src/explain/history.ts";
 import { impliedLogs } from "../../checks/src/explain/implied-logs.ts";
 import { compileTests, GoRunner } from "../dist/index.js";
+import { labKind } from "../src/lab/kind.ts";
 import { faultyLab, writeOldLab } from "./support/faulty-lab.ts";
 
 const maxRuns = 200;
@@ -34,14 +35,17 @@ const bugs = [
 
 /** Compiles a package. `with` returns its runner for a fault: each reads the variables once. */
 async function runnersOf(directory: string) {
-  const tests = await compileTests({ directory, tags: undefined });
+  const tests = await compileTests({ kinds: [labKind], directory, tags: undefined });
   const runners = new Map<string, GoRunner>();
   return {
     with(bug: string): GoRunner {
       process.env.BUG = bug;
       // In virtual time: the longest test takes 67 s, and a deadlock lasts until the timeout.
       if (!runners.has(bug))
-        runners.set(bug, new GoRunner({ tests, directory, workers: 1, timeoutMs: 90_000 }));
+        runners.set(
+          bug,
+          new GoRunner({ kinds: [labKind], tests, directory, workers: 1, timeoutMs: 90_000 }),
+        );
       return runners.get(bug)!;
     },
     close: () => Promise.all([...runners.values()].map((runner) => runner.close())),
@@ -142,7 +146,7 @@ it.runIf(has("go"))("checks a lab without go.mod, with other names than the pape
         outputFile,
       });
     expect(found.violation?.property).toBe("One Vote per Term");
-    expect(found.unreadable).toEqual([]);
+    expect(found).toHaveProperty("unreadable", []);
     runner = runners.with("invalid-votes");
     const invalid = await runner.run({ ...job, outputFile: join(scratch, "output") });
     expect(invalid.violation?.property).toBe("Election Quorum");

@@ -38,7 +38,7 @@ it("a plan has only steps that its system can take", () => {
       if (own.servers < minServers || needs?.every((it) => !own.methods.includes(it))) continue;
       if (needsHooks && !own.hasHooks) continue;
       const plan = clusterPlanOf(test, seed, { ...system, ...own, actions });
-      const steps = parsePlan(plan);
+      const steps = parsePlan([clusterLanguage], plan);
       const called = steps.flatMap(([verb]) => clusterLanguage.definitions[verb]!.method ?? []);
       expect(own.methods).toEqual(expect.arrayContaining(called));
       const needHooks = steps.filter(([verb]) => clusterLanguage.definitions[verb]!.needsHooks);
@@ -73,8 +73,10 @@ it("some plans of a test begin with snapshots, and keep the faults of their seed
 });
 
 it("a plan can name the servers that it adds", () => {
-  expect(parsePlan("cluster:3 add addLearner isolate:34")).toHaveLength(4);
-  expect(() => parsePlan("cluster:3 add isolate:4")).toThrow("digits from 0 to 3");
+  expect(parsePlan([clusterLanguage], "cluster:3 add addLearner isolate:34")).toHaveLength(4);
+  expect(() => parsePlan([clusterLanguage], "cluster:3 add isolate:4")).toThrow(
+    "digits from 0 to 3",
+  );
 });
 
 it.each([

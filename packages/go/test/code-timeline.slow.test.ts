@@ -44,8 +44,8 @@ it.runIf(has("go"))("limits the steps of every statement in a loop", async () =>
   const directory = mkdtempSync(join(tmpdir(), "loop-"));
   writeFileSync(join(directory, "go.mod"), "module example.org/loop\n\ngo 1.20\n");
   writeFileSync(join(directory, "loop_test.go"), longLoop);
-  const tests = await compileTests({ directory, tags: undefined });
-  const runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 600_000 });
+  const tests = await compileTests({ kinds: [], directory, tags: undefined });
+  const runner = new GoRunner({ kinds: [], tests, directory, workers: 1, timeoutMs: 600_000 });
   onTestFinished(() => runner.close());
   const { timeline } = await runner.run({
     test: "TestLoop",

@@ -23,7 +23,7 @@ it.runIf(has("go"))("does not reuse a binary with an edit that was undone", asyn
   const save = (text: string) =>
     writeFileSync(join(directory, "text", "text.go"), `package text\n\nconst Text = "${text}"\n`);
   const hasEdit = async (onCompile?: () => void) => {
-    const { file } = await compileTests({ directory, tags: undefined, onCompile });
+    const { file } = await compileTests({ kinds: [], directory, tags: undefined, onCompile });
     return readFileSync(file).includes("saved during the build");
   };
   save("original");

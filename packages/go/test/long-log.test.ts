@@ -4,6 +4,7 @@ import { ReportLimit } from "../src/raft/report-limit.ts";
 import { clusterPlanOf } from "../src/servers/generator.ts";
 import { isLongPlan, longLogTest } from "../src/servers/long-log.ts";
 import type { System } from "../src/servers/record.ts";
+import { clusterLanguage } from "../src/servers/steps.ts";
 
 const system: System = {
   ...{ servers: 3, electionMs: 100, recoveryMs: 3000, hasStaleReads: false },
@@ -21,7 +22,7 @@ it("a follower misses a large state and half of a long log, and is read before i
     const [, early, , missed] = order.exec(plan)!;
     expect(Number(early) + Number(missed)).toBe(5000);
     expect(Number(missed)).toBeGreaterThanOrEqual(2500);
-    expect(parsePlan(plan).at(-1)).toEqual(["finalRestart"]);
+    expect(parsePlan([clusterLanguage], plan).at(-1)).toEqual(["finalRestart"]);
   }
 });
 

@@ -11,7 +11,8 @@ import {
 } from "@raft-stress/plans";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parsePlan, planOf } from "../src/any-plan.ts";
+import { parsePlan as parseIn } from "../src/any-plan.ts";
+import { planOf } from "../src/lab/plans/tests.ts";
 import { PlanCollector } from "../src/plan-reports.ts";
 
 const tests = Object.keys(scenarios).map((name) => `Test${name}2X`);
@@ -29,6 +30,7 @@ function runOf(...reports: [atMs: number, ...report: unknown[]][]) {
 const seeds = fc.stringMatching(/^[0-9a-f]{16}$/);
 const forRuns = (check: (test: string, seed: string) => void) =>
   fc.assert(fc.property(fc.constantFrom(...tests), seeds, check), { seed: 1, numRuns: 400 });
+const parsePlan = (text: string) => parseIn([labLanguage], text);
 const verbsOf = (plan: string) => parsePlan(plan).map(([verb]) => verb);
 
 describe("the plan of a seed", () => {

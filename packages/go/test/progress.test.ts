@@ -1,6 +1,7 @@
 import type { RunFailure } from "@raft-stress/results";
 import { expect, it } from "vitest";
-import { Progress, passesThrough } from "../src/lab/progress.ts";
+import { Progress } from "../src/lab/progress.ts";
+import { passesThrough } from "../src/recorder/checkpoints.ts";
 
 /** By second, reports in JSON and marks of operations. */
 type Script = (second: number) => readonly string[] | undefined;

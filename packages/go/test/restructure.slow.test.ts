@@ -8,6 +8,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { sample } from "../../../scripts/test-parameters.mjs";
 import { compileTests, GoRunner } from "../dist/index.js";
+import { labKind } from "../src/lab/kind.ts";
 
 interface Fixture {
   readonly path: string;
@@ -28,7 +29,12 @@ it.runIf(has("go")).each(sample<Fixture>([resumption, processes, lab], 1))(
   "$path has the same runs with and without restructuring",
   async ({ path, exitCodes }) => {
     const directory = fileURLToPath(new URL(path, import.meta.url));
-    const tests = await compileTests({ directory, tags: undefined, engine: "wasm" });
+    const tests = await compileTests({
+      kinds: [labKind],
+      directory,
+      tags: undefined,
+      engine: "wasm",
+    });
     const scratch = mkdtempSync(join(tmpdir(), "go-restructure-"));
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }));
     const warnings: string[] = [];
@@ -36,7 +42,7 @@ it.runIf(has("go")).each(sample<Fixture>([resumption, processes, lab], 1))(
     async function runsWith(restructuresAfterMs: number) {
       const onWarning = (text: string) => warnings.push(text);
       const options = { tests, directory, workers: 1, timeoutMs: 120_000, onWarning };
-      const runner = new GoRunner({ ...options, restructuresAfterMs });
+      const runner = new GoRunner({ kinds: [labKind], ...options, restructuresAfterMs });
       onTestFinished(() => runner.close());
       const runs = [];
       for (const [test, wanted] of Object.entries(exitCodes))

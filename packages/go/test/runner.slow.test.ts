@@ -26,9 +26,9 @@ describe.runIf(has("go"))("a Go test on the virtual clock", () => {
     });
 
   beforeAll(async () => {
-    const tests = await compileTests({ directory, tags: undefined });
+    const tests = await compileTests({ kinds: [], directory, tags: undefined });
     expect(tests.whyNotNative).toBeUndefined();
-    runner = new GoRunner({ tests, directory, workers: 2, timeoutMs: 600_000 });
+    runner = new GoRunner({ kinds: [], tests, directory, workers: 2, timeoutMs: 600_000 });
   });
   afterAll(async () => {
     await runner?.close();
@@ -132,8 +132,8 @@ describe.runIf(has("go"))("a Go test on the virtual clock", () => {
   it("gives a panic the same trace hash in another folder", async () => {
     const moved = { directory: join(scratch, "another folder"), tags: undefined };
     cpSync(directory, moved.directory, { recursive: true });
-    const tests = await compileTests(moved);
-    const other = new GoRunner({ ...moved, tests, workers: 1, timeoutMs: 600_000 });
+    const tests = await compileTests({ ...moved, kinds: [] });
+    const other = new GoRunner({ kinds: [], ...moved, tests, workers: 1, timeoutMs: 600_000 });
     const job = { test: "TestPanics", seed, isHarsh: false, outputFile: join(scratch, "moved") };
     const { traceHash } = await other.run(job).finally(() => other.close());
     expect(traceHash).toMatch(/^[\da-f]{16}$/);
@@ -165,8 +165,8 @@ it.runIf(has("go"))(
     writeFileSync(join(scratch, "go.mod"), "module example.org/small\n\ngo 1.20\n");
     writeFileSync(join(scratch, "small_test.go"), small);
     const request = { directory: scratch, tags: undefined };
-    const tests = await compileTests({ ...request, engine: "wasm" });
-    const runner = new GoRunner({ ...request, tests, workers: 1, timeoutMs: 600_000 });
+    const tests = await compileTests({ kinds: [], ...request, engine: "wasm" });
+    const runner = new GoRunner({ kinds: [], ...request, tests, workers: 1, timeoutMs: 600_000 });
     try {
       expect(await runner.list()).toEqual(["TestSleeps"]);
       const job = { test: "TestSleeps", seed, isHarsh: false, outputFile: join(scratch, "output") };

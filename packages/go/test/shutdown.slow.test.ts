@@ -16,11 +16,11 @@ const directory = fileURLToPath(new URL("./fixtures/outcomes", import.meta.url))
 /** Returns a runner that has finished one run, so that its first thread is ready. */
 async function openRunner(engine: "wasm" | undefined) {
   const scratch = mkdtempSync(join(tmpdir(), "go-shutdown-"));
-  const tests = await compileTests({ directory, tags: undefined, engine });
+  const tests = await compileTests({ kinds: [], directory, tags: undefined, engine });
   const threads: Worker[] = [];
   const addThread = (thread: Worker) => threads.push(thread);
   process.on("worker", addThread);
-  const runner = new GoRunner({ tests, directory, workers: 7, timeoutMs: 600_000 });
+  const runner = new GoRunner({ kinds: [], tests, directory, workers: 7, timeoutMs: 600_000 });
   onTestFinished(async () => {
     process.off("worker", addThread);
     await runner.close();

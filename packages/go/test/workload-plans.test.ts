@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { parsePlan } from "../src/any-plan.ts";
 import { clusterPlanOf } from "../src/servers/generator.ts";
 import { clusterScenarios } from "../src/servers/scenarios.ts";
+import { clusterLanguage } from "../src/servers/steps.ts";
 import { workloadsIn } from "../src/servers/workload-plans.ts";
 
 const system = {
@@ -13,7 +14,10 @@ it("every generated plan has all workloads, and otherwise the same steps as with
   for (const [at, test] of Object.keys(clusterScenarios).entries()) {
     const seed = String(at).padStart(16, "7");
     const planWith = (...workloads: string[]) =>
-      parsePlan(clusterPlanOf(test, seed, { ...system, workloads, hasHooks: true }));
+      parsePlan(
+        [clusterLanguage],
+        clusterPlanOf(test, seed, { ...system, workloads, hasHooks: true }),
+      );
     const steps = planWith("Lock", "watch");
     expect(workloadsIn(steps)).toEqual(["Lock", "watch"]);
     const others = steps.filter(([, name]) => name !== "Lock");

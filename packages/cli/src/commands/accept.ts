@@ -19,8 +19,9 @@ import { counterOf } from "../results/accepted/lookup.ts";
 import { testNameOf, whyUnacceptable } from "../results/accepted/matching.ts";
 import { readResults } from "../results/runs-record.ts";
 import { rowsOf, type TestTally } from "../results/tally.ts";
-import { knownBugsWith } from "../subjects/go/cluster/known-bugs.ts";
 import { entriesOfDeletedTests } from "../subjects/go/modules.ts";
+import { goPlugins } from "../subjects/go-kinds/plugins.ts";
+import { knownBugsWith } from "../subjects/go-servers/known-bugs.ts";
 import { makeDirectory } from "../terminal/directory.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -154,6 +155,7 @@ function pruneEntries(
         "subtests",
     );
   const deleted = entriesOfDeletedTests(
+    goPlugins,
     entries,
     tests.map(({ test }) => test),
     ".",

@@ -79,7 +79,7 @@ async function writeCluster([name = "cluster_test.go"]: readonly string[], optio
       `'${directory}' is not a directory: pass the directory of a Go package, or an empty ` +
         "directory",
     );
-  const cluster = await import("../subjects/go/cluster/new-file.ts");
+  const cluster = await import("../subjects/go-servers/new-file.ts");
   const packageName = cluster.packageForCluster(directory);
   const [program = ".", ...others] = cluster.programsFor(directory);
   const text = await readFile(new URL("cluster_test.go.txt", templates), "utf8");
@@ -92,7 +92,7 @@ async function writeCluster([name = "cluster_test.go"]: readonly string[], optio
   output.print(`Wrote ${file}: fill in Command, Write, Read and Delete.`);
   if (others.length > 0)
     output.print(`Command runs ${program}. The module's other programs: ${others.join(", ")}`);
-  const { acceptKnownBugs } = await import("../subjects/go/cluster/known-bugs.ts");
+  const { acceptKnownBugs } = await import("../subjects/go-servers/known-bugs.ts");
   acceptKnownBugs(directory, options, output.print);
   await recordInConfig("go", directory, options);
   output.print(`First test: ${testCommandFor("go", directory, "TestClusterKills")}`);

@@ -5,7 +5,8 @@ import {
   parseTimeOfDay,
   scheduleKinds,
 } from "@raft-stress/engine/run/variation";
-import { isNameList, paperNames, stateNames } from "@raft-stress/go/names";
+import { isNameList, paperNames } from "@raft-stress/go/lab-names";
+import { stateNames } from "@raft-stress/go/names";
 import { parseDuration } from "./durations.ts";
 import { choice, option, text, toggle, wholeNumber } from "./spec.ts";
 

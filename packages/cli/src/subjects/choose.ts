@@ -6,7 +6,10 @@ import type { Suite } from "../running/suite.ts";
 /** Returns the subject that the options select, and loads only its code. */
 export async function subjectFor({ exec, go }: Partial<Options>): Promise<Subject> {
   if (exec !== undefined) return (await import("./exec/subject.ts")).execSubject;
-  if (go !== undefined) return (await import("./go/subject.ts")).goSubject;
+  if (go !== undefined) {
+    const { goPlugins } = await import("./go-kinds/plugins.ts");
+    return (await import("./go/subject.ts")).goSubject(goPlugins);
+  }
   return (await import("./typescript/subject.ts")).typeScriptSubject;
 }
 

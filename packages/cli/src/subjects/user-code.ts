@@ -1,4 +1,5 @@
 // Finds the code that a command without a subject tests: the user's, wherever there is any.
+
 import { relative } from "node:path";
 import { readOrEmpty } from "@raft-stress/system/files";
 import { isInModuleOrWorkspace } from "../options/go-paths.ts";
@@ -8,6 +9,7 @@ import { builtIn } from "../options/table.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import type { Candidate, FoundCode } from "./candidate.ts";
 import { nearbyPackages } from "./go/nearby-code.ts";
+import { goPlugins } from "./go-kinds/plugins.ts";
 import { nearbySources } from "./nearby-files.ts";
 import { nearbyScripts } from "./typescript/nearby-code.ts";
 
@@ -37,7 +39,7 @@ export async function nearbyCode(
   let other: NearbyCode | undefined;
   for (const { root, files } of nearbySources(cwd)) {
     const search = { files, root, cwd, patterns };
-    const found = [await nearbyPackages(search), await nearbyScripts(search)];
+    const found = [await nearbyPackages(goPlugins, search), await nearbyScripts(search)];
     const all = found.flatMap((each) => each.all);
     if (all.length > 0) return { root, all, fitting: found.flatMap((each) => each.fitting) };
     const isGo = isInModuleOrWorkspace(root);

@@ -5,6 +5,7 @@ import { has } from "../../../../scripts/programs.mjs";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
 import { defaultOptions } from "../../src/options/scopes.ts";
 import { watchedFiles } from "../../src/subjects/go/watched-files.ts";
+import { goPlugins } from "../../src/subjects/go-kinds/plugins.ts";
 import { newDirectory, printed, start } from "../support/command.ts";
 
 it("--watch survives a renamed test, and its reports say what is wrong", async () => {
@@ -49,7 +50,11 @@ it.runIf(has("go"))("--watch follows go.work and each replace", async () => {
     writeFileSync(join(root, name), text);
   }
   const options = { ...defaultOptions, go: "./app" };
-  const { sources, directories } = await watchedFiles({ options, patterns: [], directory: root });
+  const { sources, directories } = await watchedFiles(goPlugins, {
+    options,
+    patterns: [],
+    directory: root,
+  });
   expect(directories.map((each) => relative(root, each))).toEqual(["app", "used", "replaced"]);
   const expected = ["app/app_test.go", "replaced/raft.go", "go.work"];
   expect(sources).toEqual(expected.map((name) => join(root, name)));

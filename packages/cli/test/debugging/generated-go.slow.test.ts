@@ -1,4 +1,5 @@
 // Compares the timelines of generated Go programs with what the programs print about their writes.
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -12,6 +13,7 @@ import {
   generatedFile,
   writeGeneratedModule,
 } from "../../../go/test/support/generated-programs.ts";
+import { testKinds } from "../../src/subjects/go-kinds/test-kinds.ts";
 import { logsIn, newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 
@@ -89,8 +91,14 @@ function factsIn(steps: readonly unknown[][]): Set<string> {
 /** Runs TestSteps, and expects that its steps change neither the run nor any other entry. */
 async function recordSteps(lab: string, engine: "native" | "wasm", kind: "lab" | "plain") {
   const directory = join(lab, "raft");
-  const tests = await compileTests({ directory, tags: undefined, engine });
-  const runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 600_000 });
+  const tests = await compileTests({ kinds: testKinds, directory, tags: undefined, engine });
+  const runner = new GoRunner({
+    kinds: testKinds,
+    tests,
+    directory,
+    workers: 1,
+    timeoutMs: 600_000,
+  });
   onTestFinished(() => runner.close());
   const [outputFile, seed] = [join(lab, "output"), "0000000000000001"];
   const variation = { codeHooks: kind === "plain" };

@@ -5,8 +5,8 @@ import { coveredLines, coveredSummary } from "../../src/results/qualifications/c
 import { missedInvariantLines } from "../../src/results/qualifications/invariants.ts";
 import { qualificationsOf } from "../../src/results/qualifications/list.ts";
 import { emptyTally, tallyOf } from "../../src/results/tally.ts";
-import { coveredFacts, missedInvariantFacts } from "../../src/subjects/go/cluster/covered-facts.ts";
-import { runnableClusterTests } from "../../src/subjects/go/cluster/select-cluster.ts";
+import { coveredFacts, missedInvariantFacts } from "../../src/subjects/go-servers/covered-facts.ts";
+import { runnableClusterTests } from "../../src/subjects/go-servers/select-cluster.ts";
 import { namedTest } from "../../src/subjects/process/target.ts";
 
 it("sums what the runs of all tests covered, and names what is missing", () => {

@@ -1,9 +1,10 @@
 // Remarks that help to read the failures and the slow runs of a lab.
 
-import type { GoRun } from "@raft-stress/go";
+import { type GoRun, plainKind } from "@raft-stress/go";
 import type { Proof, RunFailure } from "@raft-stress/results";
 import { Facts } from "@raft-stress/results/facts";
 import { describe, expect, it } from "vitest";
+import { labKind } from "../../../go/src/lab/kind.ts";
 import { having } from "../../../results/test/findings.ts";
 import type { ClosingOptions } from "../../src/reports/closing-options.ts";
 import { longRunLimit, longRunLines } from "../../src/reports/long-runs.ts";
@@ -67,11 +68,11 @@ describe("an unfinished search for slow lines", () => {
 
 describe("slow runs", () => {
   const hottestLoop = { line: "raft.go:197", rounds: 90e6 };
-  const busy = { gaps: [], hottestLoop, cpuMs: 6800, virtualMs: 300 } as unknown as GoRun;
+  const busy = { hottestLoop, cpuMs: 6800, virtualMs: 300 } as unknown as GoRun;
 
   it("are blamed on a busy loop", () => {
     const tally = emptyTally(someTests.slice(0, 1));
-    for (const fact of busyLoopFacts("TestX", busy)) tally.facts.add(fact);
+    for (const fact of busyLoopFacts("TestX", labKind, busy)) tally.facts.add(fact);
     expect(remarks(tally)[0]).toBe(
       "A busy loop at raft.go:197 makes runs slow: 6.8 s of CPU time for 0.3 s of virtual time",
     );
@@ -80,9 +81,12 @@ describe("slow runs", () => {
   it.each([
     ["is faster than real time", { virtualMs: 60_000 }],
     ["spends its time elsewhere", { hottestLoop: { ...hottestLoop, rounds: 320_000 } }],
-    ["is not of a lab", { gaps: undefined }],
   ])("are not blamed on a loop if the run %s", (_, change) => {
-    expect(busyLoopFacts("TestX", { ...busy, ...change } as GoRun)).toEqual([]);
+    expect(busyLoopFacts("TestX", labKind, { ...busy, ...change } as GoRun)).toEqual([]);
+  });
+
+  it("are not blamed on a loop in a plain test", () => {
+    expect(busyLoopFacts("TestX", plainKind, busy)).toEqual([]);
   });
 
   it("that --for has stopped are described in lines of normal width", () => {

@@ -3,6 +3,7 @@ import { completeOptions, type RawOptions } from "../../src/options/complete.ts"
 import { suggestNextCommand } from "../../src/reports/reporting.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { goSubject } from "../../src/subjects/go/subject.ts";
+import { goPlugins } from "../../src/subjects/go-kinds/plugins.ts";
 import { project } from "../support/project.ts";
 import { finished, testInfo } from "../support/tests.ts";
 
@@ -18,7 +19,10 @@ it("suggests the race detector if there is one, then stalls, and then nothing", 
     count(tally, finished({ seconds: 0.3 }));
     if (isRaceDetectable) tally.facts.add({ kind: "raceDetectable" });
     const session = { options, tests, request: { patterns: ["TestA"], options, directory } };
-    return suggestNextCommand(goSubject, session, tally)?.command.replace(/^.*? --go /, "");
+    return suggestNextCommand(goSubject(goPlugins), session, tally)?.command.replace(
+      /^.*? --go /,
+      "",
+    );
   };
   const stalls = "--max-stall 1000ms";
   expect(next({}, true)).toBe("p TestA -r");

@@ -1,5 +1,6 @@
 // Opens a Go package once, for runs with many planted faults. A command costs about a second before
 // its first run: it asks the go tool about the package, starts threads and makes the trial runs.
+
 import { formatSeed, parseSeed, type RunFailure, runSeed } from "@raft-stress/results";
 import { afterAll } from "vitest";
 import { commandLineSource, completeOptions, type RawOptions } from "../../src/options/complete.ts";
@@ -7,6 +8,8 @@ import { openRequest } from "../../src/running/open-session.ts";
 import { ExplainedRuns } from "../../src/subjects/go/explained-runs.ts";
 import { openGo } from "../../src/subjects/go/go-suite.ts";
 import { discard, type JudgedRun, outputOf } from "../../src/subjects/go/virtual-runs.ts";
+import { goPlugins } from "../../src/subjects/go-kinds/plugins.ts";
+import type { ServerRun } from "../../src/subjects/go-servers/server-run.ts";
 import { asCommand } from "./in-process.ts";
 
 export interface Case {
@@ -60,7 +63,7 @@ async function open(cwd: string, values: RawOptions) {
     (await asCommand({ cwd, env: { FAULT: "", BUG: "" } }, work)).result;
   const suite = await inDirectory(async () => {
     const chosen = completeOptions([commandLineSource({ go: ".", workers: "1", ...values })]);
-    return openGo(await openRequest({ ...chosen, patterns: [], directory: cwd }), ".");
+    return openGo(goPlugins, await openRequest({ ...chosen, patterns: [], directory: cwd }), ".");
   });
   const { runner, planOf, newRuns } = suite.goRuns!;
   const runs = newRuns();
@@ -82,7 +85,8 @@ async function open(cwd: string, values: RawOptions) {
   async function reported(judged: JudgedRun) {
     const { job, failure } = judged.result;
     if (failure === undefined) return judged.result;
-    if (judged.run.cluster === undefined) return (await explained.check(judged))!;
+    const run: ServerRun = judged.run;
+    if (run.cluster === undefined) return (await explained.check(judged))!;
     const { signal } = new AbortController();
     const isRace = failure.kind === "race";
     const recorded = (await explained.record(job, { variation: {}, isRace, signal }))!;
@@ -103,7 +107,8 @@ async function open(cwd: string, values: RawOptions) {
       const result = await reported(judged);
       const { outcome, failure, facts = [] } = result;
       const text = failure === undefined ? "" : textOf(failure);
-      return { outcome, failure, facts, text, result, run: judged.run, log: outputOf(judged) };
+      const run: ServerRun = judged.run;
+      return { outcome, failure, facts, text, result, run, log: outputOf(judged) };
     } finally {
       fault = "";
       Object.assign(suite.opened.options, { plan: undefined, timeout: undefined });

@@ -1,7 +1,9 @@
-import { languageOf, parsePlan } from "../../../go/src/any-plan.ts";
+import { labLanguage } from "@raft-stress/plans";
+import { clusterLanguage } from "../../../go/src/servers/steps.ts";
 
 /** Returns the verbs of a plan's language that the log of its run does not show as executed. */
 export function verbsNotExecuted(plan: string, log: string): readonly string[] {
   const executed = new Set(log.match(/(?<=^=== PLAN [\d.]+ s: step \d+, )\w+/gm));
-  return Object.keys(languageOf(parsePlan(plan)).definitions).filter((verb) => !executed.has(verb));
+  const { definitions } = plan.startsWith("cluster:") ? clusterLanguage : labLanguage;
+  return Object.keys(definitions).filter((verb) => !executed.has(verb));
 }

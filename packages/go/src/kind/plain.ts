@@ -6,17 +6,15 @@ import {
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { ScheduleProfile } from "@raft-stress/engine/run/schedule";
 import { helperFiles } from "../hook-sources.ts";
-import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import { plainCluster } from "../raft/observer/test-cluster.ts";
 import { isFrameNote, isStateNote } from "../raft/observer/test-reports.ts";
 import { BranchRecords } from "../recorder/branch-trace.ts";
-import type { RecorderFacts } from "../recorder/instrumentation.ts";
 import { judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { asIfAlone } from "../verdict/several-tests.ts";
 import { PlainTimeline } from "./plain-timeline.ts";
 import { checkCountsWith, ObservedState } from "./state.ts";
-import type { KindFindings, ReadRequest, TestKind } from "./test-kind.ts";
+import type { KindFindings, PackageFacts, ReadRequest, TestKind } from "./test-kind.ts";
 
 export const plainProfile: ScheduleProfile = {
   // Among public flaky tests, `locks` and `lateStarts` each find one that the others miss, and
@@ -50,9 +48,7 @@ export const scheduleHooks: Instrument = ({ packages }) => {
   };
 };
 
-type PlainFacts = RecorderFacts & OwnRaftFacts;
-
-function plainReader(request: ReadRequest, known: PlainFacts): RunReader<KindFindings> {
+function plainReader(request: ReadRequest, known: PackageFacts): RunReader<KindFindings> {
   const { context, scope, notesBranches, sharingTests } = request;
   const state = new ObservedState(request, known);
   const timeline = scope && new PlainTimeline(scope, known.nodeLayout);
@@ -88,7 +84,7 @@ function plainReader(request: ReadRequest, known: PlainFacts): RunReader<KindFin
 }
 
 /** Any Go test. By default, it is judged by its output and its exit status alone. */
-export const plainKind: TestKind<PlainFacts> = {
+export const plainKind: TestKind = {
   addedTests: () => [],
   instrument: (_, inner) => inner,
   recordedBinaries: () => "all",

@@ -4,31 +4,61 @@ import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { ScheduleProfile } from "@raft-stress/engine/run/schedule";
 import type { EnvVariables } from "@raft-stress/engine/run/variables";
 import type { Variation } from "@raft-stress/engine/run/variation";
-import type { BranchTrace, Verdict } from "@raft-stress/results";
-import type { Scope, Timeline, TraceEntry } from "@raft-stress/timeline";
+import type { Language } from "@raft-stress/plans";
+import type {
+  BranchTrace,
+  Checkpoint,
+  RequiredCount,
+  RunFailure,
+  Verdict,
+} from "@raft-stress/results";
+import type {
+  RaftLayout,
+  Scope,
+  ServiceHistory,
+  Timeline,
+  TraceEntry,
+} from "@raft-stress/timeline";
+import type { AssertionFacts } from "../assertions/instrumentation.ts";
 import type { AssertionReports, SeenAssertion } from "../assertions/reports.ts";
 import type { PlanRun } from "../plan-reports.ts";
 import type { Gap } from "../raft/calls.ts";
+import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import type { StateCheck } from "../raft/observer/test-checks.ts";
 import type { FoundViolation } from "../raft/violation.ts";
 import type { EventNumbering } from "../recorder/event-numbering.ts";
+import type { RecorderFacts } from "../recorder/instrumentation.ts";
 import type { ReplicaRequest } from "../replicas/comparison.ts";
 import type { VerdictContext } from "../verdict/outcome.ts";
 
+/** What is known about a package of any kind. A kind adds its own facts, as optional fields. */
+export interface PackageFacts extends AssertionFacts, RecorderFacts, OwnRaftFacts {
+  /** Whether the tests have a course's tester and its network. */
+  readonly isLab: boolean;
+  /** Where the hooks find the fields of messages that lack the usual names. */
+  readonly messageLayout?: string;
+}
+
 /**
  * Everything that differs between a plain Go test, a test of a lab and a test of real servers. Each
- * test has one kind: the most specific one that `owns` it. `Known` is what the kind has learned
- * about the package, from its build or from a trial run. It is plain data, because worker threads
- * get a copy.
+ * test has one kind: the most specific one that `owns` it. A list of kinds goes from the general
+ * to the specific, and leaves out the kind of plain tests. `Known` is what the kind has learned
+ * about the package, from its build or a trial run. It is plain data, as worker threads get a copy.
  *
  * For example, the kind for labs adds the tests of part X, hooks labrpc so that it reports each
  * message, and has a reader that checks Raft's invariants on those reports.
  */
-export interface TestKind<Known = unknown> {
+export interface TestKind<Known = PackageFacts> {
   /** The names of the tests that this kind adds to the package in a directory. */
   addedTests(directory: string): readonly string[];
   /** Extends or replaces the instrumentation of a build, or returns `inner` unchanged. */
   instrument(build: Build, inner: Instrumentation): Instrumentation;
+  /** Whether a build gets the observer of state after all kinds; undefined if it is not its own. */
+  needsObserver?(build: Build): boolean | undefined;
+  /** Returns the facts that follow from those of the build, and from --go-names. */
+  derivedFacts?(known: Known, names: string | undefined): Partial<Known>;
+  /** Whether its tests run a cluster of servers, and so never share a process. */
+  readonly hasServers?: boolean;
   /** The binaries that are built again to record the code of a test in a directory. */
   recordedBinaries(directory: string): RecordedBinaries;
   /** Whether a timeline needs the `numbering` of an earlier execution. */
@@ -41,6 +71,9 @@ export interface TestKind<Known = unknown> {
   owns(test: string, known: Known): boolean;
   /** The faults that a seed injects, or undefined if the test has no plan. */
   planOf(test: string, seed: string, known: Known): string | undefined;
+  readonly planLanguage?: Language;
+  /** Whether a plan names a trial run, and so has no steps to shrink. */
+  isTrialPlan?(plan: string | undefined): boolean;
   profile(test: string, plan: string | undefined): ScheduleProfile;
   environment?(variation: Variation, known: Known): EnvVariables;
   /**
@@ -49,6 +82,12 @@ export interface TestKind<Known = unknown> {
   readonly judgesAssertions?: boolean;
   /** Creates the reader that judges one run. */
   reader(request: ReadRequest, known: Known): RunReader<KindFindings>;
+  /** Whether a race in the tester is all that has gone wrong, so that the run does not count. */
+  isTesterRace?(failure: RunFailure | undefined): boolean;
+  /** Returns the timeline that the user sees, if that is more than the one that was recorded. */
+  timelineOf?(run: KindFindings): Timeline;
+  /** Why a run has no replicas, if --check-state asks for them even without --check-fields. */
+  readonly whyNoReplicas?: string;
   /** The default --timeout in virtual time, if it differs from the global default. */
   timeoutMs?(givenPlan: string | undefined): number;
   /** The default of --explain-budget. */
@@ -116,4 +155,15 @@ export interface KindFindings {
   readonly branches?: BranchTrace | undefined;
   /** Only with the trace of real servers. */
   readonly numbering?: EventNumbering | undefined;
+  /** The execution records up to the failure, for `parseRecords`. Absent if they were too large. */
+  readonly notes?: Uint8Array;
+  readonly layout?: RaftLayout | undefined;
+  /** Only for a failed run of a kind whose hangs are recorded in part. */
+  readonly checkpoints?: readonly Checkpoint[] | undefined;
+  /** The events that the test of a generated plan must cause. */
+  readonly required?: readonly RequiredCount[] | undefined;
+  /** The operations of the clients, if the run was traced. */
+  readonly service?: ServiceHistory | undefined;
+  /** The causes that a run with `skipsFinalChecks` would have found too. */
+  readonly earlyCauses?: readonly string[];
 }

@@ -1,4 +1,5 @@
 // Adds the hooks that report a lab's messages, saves and applied commands, and the tests of part X.
+
 import type { ChangedFile } from "@raft-stress/engine/build/hooks";
 import {
   type Build,
@@ -10,25 +11,23 @@ import {
 } from "@raft-stress/engine/build/instrumentation";
 import type { GoPackage } from "@raft-stress/engine/build/packages";
 import { helperFiles } from "../hook-sources.ts";
+import type { PackageFacts } from "../kind/test-kind.ts";
 import type { StateLayout } from "../raft/state-layout.ts";
 import { isTesterFile } from "../verdict/tester-files.ts";
+import { networkIn } from "./detection.ts";
 import { planSources } from "./plans/sources.ts";
 import type { PlanSupport } from "./plans/tests.ts";
 import type { Handler } from "./recognition/handlers.ts";
 
 /** Information about a lab, collected during its build. */
-export interface LabFacts {
-  /** Whether the tests use the labs' network: labrpc, or a renamed copy of it. */
-  readonly isLab: boolean;
-  /** The name of that package. */
+export interface LabFacts extends PackageFacts {
+  /** The name of the labs' network package: labrpc, or a renamed copy of it. */
   readonly network?: string;
   /** The names of the hooks that were placed. */
   readonly hooks: readonly string[];
   readonly plans: PlanSupport;
   /** The RPCs of its Raft. */
   readonly handlers?: readonly Handler[];
-  /** Where its Raft has its state. */
-  readonly nodeLayout?: StateLayout | undefined;
 }
 
 interface LabFile extends ChangedFile, Partial<Pick<LabFacts, "plans" | "handlers">> {
@@ -47,17 +46,6 @@ const networkHooks = [
 export function missingNetworkHooks(names: readonly string[]): readonly string[] {
   return networkHooks.filter((name) => !names.includes(name));
 }
-
-/** Finds labrpc, also under another name, as in CMU's 15-440. */
-function networkIn(packages: readonly GoPackage[]): GoPackage | undefined {
-  const marks = [/^func \(\w+ \*\w+\) MakeEnd\(/m, /^func \(\w+ \*\w+\) Call\(/m];
-  const isCopy = ({ isOwn, sources }: GoPackage) =>
-    isOwn && marks.every((mark) => [...sources.values()].some((text) => mark.test(text)));
-  return packages.find(({ name }) => name === "labrpc") ?? packages.find(isCopy);
-}
-
-export const isLabBuild = ({ packages }: Pick<Build, "packages">) =>
-  networkIn(packages) !== undefined;
 
 /** Returns undefined if the packages are not a lab. */
 export function labHooks({ packages, isRace, tested }: Build): Instrumentation | undefined {

@@ -1,8 +1,14 @@
-import type { TestKind } from "../kind/test-kind.ts";
-import { type LabFacts, labHooks } from "./instrumentation.ts";
+import { labLanguage } from "@raft-stress/plans";
+import type { PackageFacts, TestKind } from "../kind/test-kind.ts";
+import { isLabBuild } from "./detection.ts";
+import { type LabFacts, labHooks, noLab } from "./instrumentation.ts";
 import { planOf, planTestsIn } from "./plans/tests.ts";
 import { labReader } from "./reader.ts";
+import { withoutInferences } from "./recognition/handlers.ts";
+import { layoutOf } from "./recognition/layout.ts";
+import { recognise } from "./recognition/recognise.ts";
 import { labProfile } from "./schedule.ts";
+import { isTesterRace } from "./tester-race.ts";
 
 /** The course's tester allows 120 s. A much longer limit would waste time on runs that hang. */
 const defaultTimeoutMs = 180_000;
@@ -16,14 +22,25 @@ function planDurationMs(plan = ""): number {
 }
 
 /** The tests of a package that uses labrpc: the course's own, and those of part X. */
-export const labKind: TestKind<LabFacts> = {
+export const labKind: TestKind<PackageFacts & Partial<LabFacts>> = {
   addedTests: planTestsIn,
   instrument: (build, inner) => labHooks(build) ?? inner,
+  // A lab has no second binary, so its observer is always there, and idle until it is asked for.
+  needsObserver: (build) => isLabBuild(build) || undefined,
+  derivedFacts: ({ handlers = [] }, names) => ({
+    // Inferences are read only once they are confirmed.
+    messageLayout: layoutOf(withoutInferences(recognise(handlers, names).rpcs)),
+    // Each run's reader gets a copy of the facts, and needs no handlers.
+    handlers: [],
+  }),
+  hasServers: true,
   recordedBinaries: () => "none",
   owns: (_, { isLab }) => isLab,
-  planOf: (test, seed, { plans }) => planOf(test, seed, plans),
+  planOf: (test, seed, { plans = noLab.plans }) => planOf(test, seed, plans),
+  planLanguage: labLanguage,
   profile: labProfile,
-  reader: labReader,
+  reader: (request, known) => labReader(request, { ...noLab, ...known }),
+  isTesterRace,
   timeoutMs: (plan) => Math.max(defaultTimeoutMs, defaultTimeoutMs / 3 + planDurationMs(plan)),
   explainBudgetMs: 30_000,
   breakAt: "failure",

@@ -1,7 +1,5 @@
 // The user's names for the RPCs and fields of Figure 2. recognition/recognise.ts applies them.
-import { statePairsIn } from "../raft/state-names.ts";
-
-export { stateNames } from "../raft/state-names.ts";
+import { isStateNameList } from "../raft/state-names.ts";
 
 export const paperNames = [
   ...["RequestVote", "AppendEntries", "InstallSnapshot", "Term", "LastLogIndex", "LastLogTerm"],
@@ -33,8 +31,4 @@ export function parseNames(list: string): readonly NamePair[] | undefined {
 /** A list names either the messages of a lab or the state of real servers. */
 export function isNameList(list: string): boolean {
   return parseNames(list) !== undefined || isStateNameList(list);
-}
-
-export function isStateNameList(list: string): boolean {
-  return statePairsIn(list).length === list.split(",").length;
 }

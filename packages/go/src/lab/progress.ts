@@ -104,11 +104,3 @@ function mix(hash: number, value: number): number {
   const product = Math.imul(hash ^ value, 0x9e3779b1);
   return product ^ (product >>> 15);
 }
-
-/** Reports whether a run was the same as another up to one of the other's checkpoints. */
-export function passesThrough(
-  { checkpoints = [] }: { readonly checkpoints?: readonly Checkpoint[] | undefined },
-  { event, hash }: Checkpoint,
-): boolean {
-  return checkpoints.some((each) => each.event === event && each.hash === hash);
-}

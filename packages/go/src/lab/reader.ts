@@ -2,14 +2,12 @@
 
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import { describePlan, labLanguage, scenarioOf } from "@raft-stress/plans";
-import type { Checkpoint, RequiredCount, Verdict } from "@raft-stress/results";
-import type { RaftLayout } from "@raft-stress/timeline";
+import type { Verdict } from "@raft-stress/results";
 import { categorize } from "../explain/categories.ts";
 import { checkCountsWith, ObservedState } from "../kind/state.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { withPlan } from "../plan-failure.ts";
 import type { PlanRun } from "../plan-reports.ts";
-import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import { isFrameNote, isStateNote } from "../raft/observer/test-reports.ts";
 import { raftLayoutOf } from "../raft/state-layout.ts";
 import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
@@ -34,18 +32,8 @@ import { LabTimeline } from "./timeline/lab-timeline.ts";
 export interface LabFindings extends KindFindings {
   /** Methods that are not checked, because their names or fields are not those of the paper. */
   readonly unreadable?: readonly string[];
-  /**
-   * The execution records of a recorded run up to its failure, for `parseRecords`. Absent
-   * if they were too large.
-   */
-  readonly notes?: Uint8Array;
-  readonly layout?: RaftLayout | undefined;
   /** Only for a recorded run. */
   readonly endpoints?: Endpoints | undefined;
-  /** Only for a failed run. */
-  readonly checkpoints?: readonly Checkpoint[] | undefined;
-  /** Only for a test of part X. */
-  readonly required?: readonly RequiredCount[] | undefined;
   /** Only if the job asks for them. */
   readonly calls?: readonly ListedCall[] | undefined;
 }
@@ -91,10 +79,7 @@ function withLateViolation(verdict: Verdict, evidence: LabEvidence): Verdict {
 /** These reports name objects by their addresses, which depend on what logging has allocated. */
 const addressReports = /^\["(?:make|made|kill|save|getState|received|snapshot|message)"/;
 
-export function labReader(
-  request: ReadRequest,
-  known: LabFacts & OwnRaftFacts,
-): RunReader<LabFindings> {
+export function labReader(request: ReadRequest, known: LabFacts): RunReader<LabFindings> {
   const { context, plan, isRecorded, skippedInvariants } = request;
   const { hooks, nodeLayout } = known;
   const state = new ObservedState(request, known);

@@ -35,3 +35,7 @@ export function statePairsIn(list = ""): readonly StatePair[] {
     return { text, name, own, values: values.split(":").slice(1) };
   });
 }
+
+export function isStateNameList(list: string): boolean {
+  return statePairsIn(list).length === list.split(",").length;
+}

@@ -1,33 +1,16 @@
 // What a run of real servers has exercised, so that a pass can state its coverage.
+
 import { parseSteps } from "@raft-stress/plans";
+import type { CoveredEvent, WorkloadCounts } from "@raft-stress/results/facts";
 import type { RaftRun } from "./raft-run.ts";
 import type { ClusterRecord, DriverCall } from "./record.ts";
 import { clusterLanguage, countedVerbs } from "./steps.ts";
-
-export type CoveredEvent =
-  | "acknowledgedWrites"
-  | "restarts"
-  | "elections"
-  | "leaderChanges"
-  | "truncations"
-  | "snapshotsInstalled"
-  | "restores"
-  | "membershipChanges"
-  | "lostDiskWrites";
 
 export interface EventCoverage {
   readonly event: CoveredEvent;
   readonly count: number;
   /** How the user can make the event happen. May be empty. */
   readonly advice: string;
-}
-
-export interface WorkloadCounts {
-  readonly completed: number;
-  /** The number of completed operations that overlapped a fault. */
-  readonly duringFaults: number;
-  /** The number of operations that returned an error. */
-  readonly incomplete: number;
 }
 
 export function workloadCounts(record: ClusterRecord): Readonly<Record<string, WorkloadCounts>> {

@@ -8,8 +8,9 @@ import { membershipChanges } from "./actions.ts";
 import { clusterPlanOf } from "./generator.ts";
 import { usesLibrary, withLibraryHooks } from "./libraries/instrumentation.ts";
 import { type ServerFacts, serversReader } from "./reader.ts";
+import { timelineOf } from "./shown-timeline.ts";
 import { clusterFileIn, mayStartItself, withDriver } from "./sources.ts";
-import { fieldsOfTrial, isTrialPlan } from "./steps.ts";
+import { clusterLanguage, fieldsOfTrial, isTrialPlan } from "./steps.ts";
 
 /** The faults of a plan disturb real servers more than stalls would. */
 const serversProfile: ScheduleProfile = {
@@ -67,10 +68,18 @@ export const serversKind: TestKind<ServerFacts> = {
     if (usesLibrary(build) || isOnlyDriver) return hooked;
     return withStateHooks(build, hooked, { hasTrial: true });
   },
+  // `instrument` has decided which binaries get it.
+  needsObserver({ tested, startedBy = {} }) {
+    const isOwn = tested ? serversKind.addedTests(tested).length > 0 : "clusterTests" in startedBy;
+    return isOwn ? false : undefined;
+  },
+  hasServers: true,
   recordedBinaries: (directory) => (mayStartItself(directory) ? "all" : "programs"),
   numbersEventsLater: true,
   owns: (test, { clusterTests }) => clusterTests?.includes(test) ?? false,
   planOf: (test, seed, { system = placeholderSystem }) => clusterPlanOf(test, seed, system),
+  planLanguage: clusterLanguage,
+  isTrialPlan,
   profile: () => serversProfile,
   environment: ({ plan, skipsFinalChecks, stopsLivelockEarly }, known) => ({
     RAFT_STRESS_STATE: stateModeOf(plan, known),
@@ -82,6 +91,8 @@ export const serversKind: TestKind<ServerFacts> = {
   }),
   judgesAssertions: true,
   reader: serversReader,
+  timelineOf,
+  whyNoReplicas: "no FSM of hashicorp/raft was found",
   // Each step and each check has its own timeout.
   timeoutMs: () => dayMs,
   // A run takes about ten times as long as one of a lab.

@@ -9,9 +9,8 @@ import {
   type Verdict,
   withLeads,
 } from "@raft-stress/results";
-import type { ServiceHistory } from "@raft-stress/timeline";
 import { withAssertions } from "../assertions/reports.ts";
-import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
+import type { KindFindings, PackageFacts, ReadRequest } from "../kind/test-kind.ts";
 import { withPlan } from "../plan-failure.ts";
 import { PlanCollector, type PlanRun } from "../plan-reports.ts";
 import { uncheckedFor } from "../raft/library-invariants.ts";
@@ -50,7 +49,7 @@ import { clusterLanguage, trialPlan } from "./steps.ts";
 import { withOperationStory } from "./story.ts";
 
 /** What the build and the fault-free trial have found out about the user's servers. */
-export interface ServerFacts {
+export interface ServerFacts extends PackageFacts {
   /** The tests that the build has added. */
   readonly clusterTests?: readonly string[];
   readonly system?: System;
@@ -66,8 +65,6 @@ export interface ServerFacts {
 export interface ServerFindings extends KindFindings {
   /** What the servers and their clients have done. */
   readonly cluster?: ClusterRecord;
-  /** The operations of the clients, if the run was traced. */
-  readonly service?: ServiceHistory | undefined;
   readonly covered?: readonly EventCoverage[];
   /** For each fault of the plan, by its verb, how often it has taken effect. */
   readonly faultCounts?: Readonly<Record<string, number>>;
@@ -87,8 +84,6 @@ export interface ServerFindings extends KindFindings {
   /** In a trial run, what it has shown about the servers' own Raft. */
   readonly stateReading?: StateReading | undefined;
   readonly ownRaft?: RaftRun["ownRaft"];
-  /** The causes that a run with `skipsFinalChecks` would have found too. */
-  readonly earlyCauses?: readonly string[];
 }
 
 /** In order of precedence. The driver ends a run with a panic, so `endCheckers` come last. */
@@ -123,7 +118,7 @@ const checkers: readonly Checker<Results>[] = [
 
 export function serversReader(
   request: ReadRequest,
-  { usualWaits = new Set(), routine, system, stateReading }: ServerFacts,
+  { usualWaits = new Set(), routine, system, stateReading }: Partial<ServerFacts>,
 ): RunReader<ServerFindings> {
   const { context, plan, isRecorded, skippedInvariants, assertions, scope } = request;
   const [steps, recorder] = [new PlanCollector(), new ClusterRecorder()];

@@ -7,8 +7,9 @@ import {
   type RequiredEvents,
   requiredCounts,
 } from "@raft-stress/results";
+import type { CoveredEvent } from "@raft-stress/results/facts";
 import type { PlanRun } from "../plan-reports.ts";
-import type { CoveredEvent, EventCoverage } from "./coverage.ts";
+import type { EventCoverage } from "./coverage.ts";
 import { clusterScenarios, primaryVerbsOf } from "./scenarios.ts";
 import { clusterLanguage } from "./steps.ts";
 

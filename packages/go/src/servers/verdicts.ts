@@ -3,12 +3,11 @@ export type { StateReading } from "../raft/observer/confirmation.ts";
 export type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 export { isTestFileError, testFileError } from "./checkers.ts";
 export {
-  type CoveredEvent,
-  type WorkloadCounts,
   workloadCounts,
   writtenBytes,
 } from "./coverage.ts";
 export { failsUnderOtherLeader } from "./history.ts";
+export { serversKind } from "./kind.ts";
 export type { BinaryFacts } from "./libraries/instrumentation.ts";
 export { knownBugsInModule, knownBugsWith, stallingBug } from "./libraries/known-bugs.ts";
 export { shownLine } from "./log-lines.ts";
@@ -19,6 +18,6 @@ export {
   unusedNameLines,
   whyNoReading,
 } from "./own-raft/advice.ts";
-export { otherFailureNote } from "./reader.ts";
+export { otherFailureNote, type ServerFacts, type ServerFindings } from "./reader.ts";
 export { type Routine, routineOf } from "./routine.ts";
 export { busyLoopIn, waitsIn } from "./waits.ts";

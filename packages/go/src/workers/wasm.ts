@@ -1,5 +1,7 @@
 import { runProgram, type WasmTask } from "@raft-stress/engine/wasm/task";
+import type { TestKind } from "../kind/test-kind.ts";
 import { createReader } from "../kinds.ts";
 
-/** Runs a WebAssembly program and judges it. */
-export default (task: WasmTask) => runProgram(task, createReader(task.reading));
+/** Returns a task that runs a WebAssembly program and judges it. */
+export const wasmWorker = (kinds: readonly TestKind[]) => (task: WasmTask) =>
+  runProgram(task, createReader(kinds, task.reading));

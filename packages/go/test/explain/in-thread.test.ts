@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { explainFailure, explainInThread } from "../../src/lab/explain/index.ts";
+import { explainFailure } from "../../src/lab/explain/explain-failure.ts";
+import { explainInThread } from "../../src/lab/explain/in-thread.ts";
 
 const reason = "one(1) failed to reach agreement";
 const failure = { kind: "failed", cause: reason, reason } as const;

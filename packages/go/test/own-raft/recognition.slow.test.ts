@@ -4,20 +4,9 @@ import { has } from "../../../../scripts/programs.mjs";
 import { type GoSettings, goSettings } from "../../../engine/src/build/go-tool.ts";
 import { type ChangedFile, placeHooks } from "../../../engine/src/build/hooks.ts";
 import { hooksProgram } from "../../src/hook-sources.ts";
-import { isNameList } from "../../src/lab/names.ts";
 import type { StateLayout } from "../../src/raft/state-layout.ts";
 import { statePairsIn } from "../../src/raft/state-names.ts";
 import { readingLines, unusedNameLines } from "../../src/servers/own-raft/advice.ts";
-
-it.each([
-  { list: "CurrentTerm=hard.epoch, Role=mode:Primary:2", isValid: true },
-  { list: "CurrentTerm=epoch:1", isValid: false },
-  { list: "Role=mode:a:b:c", isValid: false },
-  { list: "Log=a.", isValid: false },
-  { list: "Log=journal,Term=Epoch", isValid: false },
-])("--go-names $list is valid: $isValid", ({ list, isValid }) => {
-  expect(isNameList(list)).toBe(isValid);
-});
 
 describe.runIf(has("go"))("the state of a hand-written Raft", () => {
   let settings: GoSettings;

@@ -1,9 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { checkedLabCluster } from "../../src/lab/state-cluster.ts";
 import { tracedWrite } from "../../src/raft/observer/field-changes.ts";
 import { StateImage } from "../../src/raft/observer/image.ts";
 import { whyNoNode, whyUnrecognisedLog } from "../../src/raft/observer/missing-fields.ts";
-import { checkCluster } from "../../src/raft/observer/test-checks.ts";
 import { formed } from "../support/written-states.ts";
 
 /** S0 still leads term 1 with `staleLog`, while S1 commits entry 2 of term 2. */
@@ -53,18 +51,6 @@ it("follows a log that loses its dummy entry with the first snapshot", () => {
   const run = formed({ initial: { log: [0], snapshot: -1 }, log: [0, 1, 1], commit: 2 });
   run.update(0, { log: [], snapshot: 2 }).update(0, { log: [1], commit: 3 });
   expect(run.check(run.reading()).failure?.reason).toContain("committed entry 3");
-});
-
-it("checks a lab only until a request of a killed server arrives", () => {
-  const run = formed();
-  const arrival = run.reports.all.length;
-  run.elect(1, 2, 2).restart(1, { term: 1, vote: 0, log: [1] });
-  for (const [engineEvent, report] of run.reports.all.entries())
-    Object.assign(report, { engineEvent });
-  const check = (event?: number) =>
-    checkCluster(checkedLabCluster({ states: run.reports } as never, [3], event), []);
-  expect(check()).toMatchObject({ violation: { property: "Stable Storage" } });
-  expect(check(arrival)).toMatchObject({ type: "checked", violation: undefined });
 });
 
 it("advises names only for fields that may be the missing ones", () => {

@@ -10,7 +10,8 @@ import { type RunFailure, withStorySteps } from "@raft-stress/results";
 import { byKind } from "../../../results/test/findings.ts";
 import { RecordedRun } from "../../src/explain/recorded-run.ts";
 import type { GoRun } from "../../src/go-run.ts";
-import { explainFailure } from "../../src/lab/explain/index.ts";
+import { explainFailure } from "../../src/lab/explain/explain-failure.ts";
+import type { LabFindings } from "../../src/lab/reader.ts";
 import { parseRecords } from "../../src/recorder/records.ts";
 
 const parts = /^(?:@(\d+) )?(\S+) +(\d+) (\+?\w+) ?(.*)$/;
@@ -51,7 +52,8 @@ function recordsOf(text: string): string {
 export const recordedRunOf = (text: string) =>
   new RecordedRun(parseRecords(Buffer.from(recordsOf(text))), []);
 
-interface More extends Pick<GoRun, "stacks" | "entries" | "unreadable" | "endpoints"> {
+interface More
+  extends Pick<GoRun & LabFindings, "stacks" | "entries" | "unreadable" | "endpoints"> {
   readonly output?: string;
   readonly failure?: Partial<RunFailure>;
 }

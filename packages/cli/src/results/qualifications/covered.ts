@@ -1,6 +1,10 @@
 // Reports which situations the passing runs of real servers exercised, and which they did not.
-import type { CoveredEvent, WorkloadCounts } from "@raft-stress/go/cluster-verdict";
-import { countOf, distinct } from "@raft-stress/results/facts";
+import {
+  type CoveredEvent,
+  countOf,
+  distinct,
+  type WorkloadCounts,
+} from "@raft-stress/results/facts";
 import { formatNumber, listLine } from "../../terminal/text.ts";
 import type { Tally } from "../tally.ts";
 import { missedRequirements } from "./required.ts";

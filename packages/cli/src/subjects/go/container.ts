@@ -9,7 +9,7 @@ import { shellWord, userShell } from "../../options/shell.ts";
 import { directoriesUpToRoot } from "../../results/fingerprint/project.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
-import { clusterTests } from "./cluster/select-cluster.ts";
+import { nativeOnlyIn, type Plugins } from "./plugin.ts";
 import type { GoSuite } from "./record-timeline.ts";
 
 /**
@@ -18,6 +18,7 @@ import type { GoSuite } from "./record-timeline.ts";
  * suggest it.
  */
 export async function withContainerAdvice(
+  plugins: Plugins,
   { options, output }: OpenRequest,
   directories: readonly string[],
   opening: Promise<GoSuite>,
@@ -28,7 +29,7 @@ export async function withContainerAdvice(
     "to run this command with the native engine, on Linux in Docker:\n  " +
     containerCommand(process.argv.slice(2), directories[0]!, process.cwd());
   const needsNative = () =>
-    engine === "native" || directories.some((directory) => clusterTests(directory).length > 0);
+    engine === "native" || directories.some((directory) => nativeOnlyIn(plugins, directory));
   const suite = await opening.catch((error) => {
     if (error instanceof UserError && needsNative()) error.message += `\n${offer()}`;
     throw error;

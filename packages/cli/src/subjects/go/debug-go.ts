@@ -2,7 +2,13 @@
 
 import { realpathSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
+import {
+  type BreakPoint,
+  type CompiledTests,
+  type GoJob,
+  isTesterFile,
+  type TestKind,
+} from "@raft-stress/go";
 import {
   explainingSteps,
   findingOf,
@@ -21,6 +27,7 @@ import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { untilInterrupted } from "../../terminal/interrupt.ts";
 import { Delve, type DelveFrame } from "./delve.ts";
 import { openGo } from "./go-suite.ts";
+import type { Plugins } from "./plugin.ts";
 import type { GoRuns, GoSuite } from "./record-timeline.ts";
 import { type Repeat, recording, repeater, timelineOf } from "./record-timeline.ts";
 import { RecordedRun } from "./recording/recorded-run.ts";
@@ -33,7 +40,10 @@ const needsNative =
  * Runs `replay` as usual first, and then debugs the run. Returns the exit status of `replay`.
  * Throws UserError.
  */
-export async function debugGo({ request, breakAt = true, step, replay }: Debugging) {
+export async function debugGo(
+  plugins: Plugins,
+  { request, breakAt = true, step, replay }: Debugging,
+) {
   if (step) throw new UserError("replay: --step needs a TypeScript test; for Go, use --break-at");
   const event = breakAt === true ? undefined : parseBreakAt(breakAt);
   const { clock, engine, go } = request.options;
@@ -61,7 +71,7 @@ export async function debugGo({ request, breakAt = true, step, replay }: Debuggi
   if (event === undefined && result.failure === undefined)
     throw new UserError("replay: this run passes, so --break-at needs an event number");
   const again = { ...request, notices: [], loggedCommands: undefined, skipsBefore: true };
-  const suite = await openGo(await openRequest({ ...again, isDebugged: true }), go!);
+  const suite = await openGo(plugins, await openRequest({ ...again, isDebugged: true }), go!);
   try {
     return await untilInterrupted(async (cancelSignal) => {
       cancelSignal.addEventListener("abort", () => void suite.goRuns?.runner.close());
@@ -96,10 +106,11 @@ async function stopInDelve(
   });
   const isReported = ["violation", "failed", "race"].includes(failure?.kind ?? "");
   const delivery = event === undefined ? failure?.delivery : undefined;
+  const kind = runner.kindOf(job.test);
   const ended = run({
-    breakAt: delivery?.event ?? (isReported ? runner.kindOf(job.test).breakAt : "end"),
+    breakAt: delivery?.event ?? (isReported ? kind.breakAt : "end"),
     ...(event !== undefined &&
-      (await stopIn(event, run, failure, await hooksFor(goRuns, opened, result, run)))),
+      (await stopIn(event, kind, run, failure, await hooksFor(goRuns, opened, result, run)))),
     async onBreak(point) {
       delve = await Delve.attach(point.pid);
       onAttached(point);
@@ -144,6 +155,7 @@ async function hooksFor(goRuns: GoRuns, opened: OpenRequest, result: RunResult, 
  */
 async function stopIn(
   event: number,
+  kind: TestKind,
   run: Repeat,
   failure: RunFailure | undefined,
   hooks: Partial<GoJob> | undefined,
@@ -153,12 +165,11 @@ async function stopIn(
     ...recording({ windows: [[Math.max(event - 5000, 0), Math.min(event + 500, endless)]] }),
     ...hooks,
   };
-  const recorded = await run(recordsWindow);
-  const timeline = timelineOf(recorded);
+  const timeline = timelineOf(kind, await run(recordsWindow));
   if (timeline === undefined) return { breakAt: event };
   const next = timeline.entries.find((entry) => entry.event >= event);
   if (next === undefined) throw new UserError(`replay: the run ended before event ${event}`);
-  if (recorded.cluster) return { breakAt: { atMs: next.atMs } };
+  if (kind.numbersEventsLater) return { breakAt: { atMs: next.atMs } };
   const entries = timeline.entries.filter((entry) => entry.event === event);
   if (entries.length === 0)
     throw new UserError(`replay: nothing is recorded in event ${event}; the next is ${next.event}`);

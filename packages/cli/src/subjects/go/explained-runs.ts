@@ -1,14 +1,13 @@
 import { setMaxListeners } from "node:events";
 import { replicaCheck } from "@raft-stress/checks/replicas";
-import { passesThrough } from "@raft-stress/go";
-import { otherFailureNote } from "@raft-stress/go/cluster-verdict";
+import { explainByStacks, passesThrough } from "@raft-stress/go";
 import { injectedStall } from "@raft-stress/go/diagnose";
-import { explainInThread } from "@raft-stress/go/explain";
-import { type Checkpoint, findingOf, invariants, type Job } from "@raft-stress/results";
+import { type Checkpoint, findingOf, type Job } from "@raft-stress/results";
 import { isBareReplay } from "../../options/settings.ts";
 import type { Options } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { FailedRun } from "../../results/tally.ts";
+import type { Explain } from "./opened-kind.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";
 import { mayHaveStateEvidence, withComparison, withStateEvidence } from "./state-evidence.ts";
 import { orderOf } from "./test-order/order-of.ts";
@@ -37,6 +36,7 @@ type DetailOptions = Pick<RecordOptions, "variation"> & Pick<RunOptions, "signal
  */
 export class ExplainedRuns {
   readonly #runs: VirtualRuns;
+  readonly #explainer: Explain;
   readonly #checksDeterminism: boolean;
   readonly #isBare: boolean;
   /** Whether the user has asked for a comparison of replicas. */
@@ -51,6 +51,10 @@ export class ExplainedRuns {
     this.#isBare = isBareReplay(options) && !checkDeterminism;
     this.#comparesReplicas = !!options.checkState || options.checkFields !== undefined;
     this.#runs = runs;
+    this.#explainer = runs.kinds.reduce<Explain>(
+      (inner, kind) => (failed) => kind.explain?.(failed, inner) ?? inner(failed),
+      async ({ verdict, run, output }) => explainByStacks(verdict, run, output),
+    );
     this.#checksDeterminism = checkDeterminism;
     this.#skipped = skipInvariants;
     setMaxListeners(0, this.#closing.signal);
@@ -121,14 +125,7 @@ export class ExplainedRuns {
     const hasStopped = failure?.kind === "violation" && failure.id?.check !== replicaCheck;
     const annotated = hasStopped && {
       ...failure,
-      notes: judged.run.cluster
-        ? await this.#otherChecks(judged, forDetails)
-        : [
-            ...new Set([
-              ...(failure.notes ?? []),
-              ...(await this.#testVerdict(job, forDetails, failure.property)),
-            ]),
-          ],
+      notes: await this.#violationNotes(judged, forDetails),
     };
     return {
       ...judged,
@@ -271,20 +268,13 @@ export class ExplainedRuns {
   async #explainEvents(first: JudgedRun, recorded: JudgedRun["run"]): Promise<RunResult> {
     const { result } = first;
     if (result.failure === undefined) return result;
-    // For real servers, the checks have already described what each goroutine is waiting for.
-    if (recorded.cluster && result.failure.kind === "failed") return result;
-    if (recorded.cluster && result.failure.kind === "violation") return result;
-    // So have the checks of state, with the writes behind a violation.
+    // The checks of state have explained a violation, with the writes behind it.
     if (result.failure.kind === "violation" && findingOf(result.failure, "explanation"))
       return result;
-    // The trace of real servers is only for report.html: the explainer assumes a lab's messages.
-    const run = recorded.cluster ? { ...recorded, entries: [] } : recorded;
     const { signal } = this.#closing;
     try {
-      return {
-        ...result,
-        ...(await explainInThread(signal, result, run, outputOf(first))),
-      };
+      const failed = { verdict: result, run: recorded, output: outputOf(first), signal };
+      return { ...result, ...(await this.#explainer(failed)) };
     } catch (error) {
       if (signal.aborted) return result;
       // The verdict is valid without its explanation, so an error here must not end the command.
@@ -294,19 +284,18 @@ export class ExplainedRuns {
     }
   }
 
-  /**
-   * A run of real servers stops at its first violation. Returns the failure's notes, plus any
-   * failures that occur if the run continues.
-   */
-  async #otherChecks({ run, result }: JudgedRun, { variation, signal }: DetailOptions) {
-    const { notes = [] } = result.failure!;
-    if (run.cluster!.end?.kind !== "decided" || signal?.aborted) return notes;
-    const skippedInvariants = Object.values(invariants).map(({ name }) => name);
-    const options = { skippedInvariants, variation, signal, isTrial: true };
-    const rest = await this.#runs.runAndDiscard(result.job, options, (judged) => judged);
-    const { failure } = rest.result;
-    if (hasNoVerdict(rest) || failure === undefined) return notes;
-    return [...new Set([...notes, ...[failure, ...(failure.further ?? [])].map(otherFailureNote)])];
+  async #violationNotes(judged: JudgedRun, details: DetailOptions): Promise<readonly string[]> {
+    const { job, failure } = judged.result;
+    const repeat = async (options: RunOptions) =>
+      details.signal?.aborted
+        ? undefined
+        : this.#runs.runAndDiscard(job, { ...options, ...details }, (again) => again);
+    for (const kind of this.#runs.kinds) {
+      const notes = kind.violationNotes?.(judged, repeat);
+      if (notes !== undefined) return notes;
+    }
+    const added = await this.#testVerdict(job, details, failure!.property);
+    return [...new Set([...(failure!.notes ?? []), ...added])];
   }
 
   /** Describes how the run would end if the violation did not stop it. */

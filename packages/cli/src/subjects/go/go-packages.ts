@@ -10,7 +10,7 @@ import { formatOptions, programCommand } from "../../options/invocation.ts";
 import { shellWord } from "../../options/shell.ts";
 import type { PackageNames, SessionRequest } from "../../running/request.ts";
 import { loadError, rethrowGoError, tagFlags } from "./go-package.ts";
-import { addedTests } from "./plans/plan-tests.ts";
+import { addedTests, type Plugins } from "./plugin.ts";
 
 export interface NamedPackage extends PackageNames {
   /** The directory as the user typed it, or would type it, for --go. */
@@ -29,6 +29,7 @@ interface FoundPackages {
 
 /** Splits --go and the positional arguments into packages and test patterns. Throws UserError. */
 export async function findPackages(
+  plugins: Plugins,
   given: string,
   { patterns: args, directory: cwd, options, packageNames }: SessionRequest,
 ): Promise<FoundPackages> {
@@ -41,7 +42,7 @@ export async function findPackages(
   const untested: string[] = [];
   for (const word of named.length === 0 ? ["."] : named) {
     if (isDirectory(resolve(cwd, word)) && !word.endsWith("...")) {
-      const directory = findPackage(word, cwd, patterns);
+      const directory = findPackage(plugins, word, cwd, patterns);
       found.set(directory, word);
       continue;
     }
@@ -115,7 +116,12 @@ const maxDepth = 5;
  * it is the only subdirectory that has tests, or the only one that declares all of `names`. Throws
  * UserError if there is no unique match.
  */
-function findPackage(directory: string, cwd: string, names: readonly string[]): string {
+function findPackage(
+  plugins: Plugins,
+  directory: string,
+  cwd: string,
+  names: readonly string[],
+): string {
   const root = resolve(cwd, directory);
   if (testFiles(root).length > 0) return root;
   const found = packagesBelow(root, maxDepth);
@@ -132,7 +138,7 @@ function findPackage(directory: string, cwd: string, names: readonly string[]): 
       : found.filter((path) => named.every((name) => declares(path, name)));
   const declaring = matching.length > 0 ? matching : found;
   // The tests of part X and of real servers are declared nowhere.
-  const adding = declaring.filter((path) => names.some((name) => getsTest(path, name)));
+  const adding = declaring.filter((path) => names.some((name) => getsTest(plugins, path, name)));
   const candidates = adding.length > 0 ? adding : declaring;
   if (candidates.length === 1) return candidates[0]!;
   const choices = candidates.map((path) => `--go ${shellWord(asPath(relative(cwd, path)))}`);
@@ -184,9 +190,9 @@ function declares(directory: string, name: string): boolean {
 }
 
 /** Reports whether a word is a part, or begins a name, of the tests that raft-stress adds. */
-function getsTest(directory: string, word: string): boolean {
+function getsTest(plugins: Plugins, directory: string, word: string): boolean {
   const isName = /^Test[A-Z]/.test(word);
-  return addedTests(directory).some(({ name, part, aliasPart }) =>
+  return addedTests(plugins, directory).some(({ name, part, aliasPart }) =>
     isName ? name.startsWith(word) : [part, aliasPart].includes(word),
   );
 }

@@ -6,11 +6,11 @@ import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { loadError } from "./go-package.ts";
 import type { NamedPackage } from "./go-packages.ts";
 import { goTests } from "./go-target.ts";
-import { addedTests } from "./plans/plan-tests.ts";
+import { addedTests, type Plugins } from "./plugin.ts";
 
 /** Returns the names of all tests that a package's test binary may contain. */
-export function testsIn(directory: string): readonly string[] {
-  return [...declaredTests(directory), ...addedTests(directory).map(({ name }) => name)];
+export function testsIn(plugins: Plugins, directory: string): readonly string[] {
+  return [...declaredTests(directory), ...addedTests(plugins, directory).map(({ name }) => name)];
 }
 
 /** What -run and -skip select in some packages. */
@@ -22,15 +22,16 @@ export interface FlagSelection extends GoSelection {
 
 /** Matches -run and -skip against the tests of these packages, using Go. Throws UserError. */
 export async function selectByFlags(
+  plugins: Plugins,
   testArgs: string | undefined,
   packages: readonly Pick<NamedPackage, "prefix" | "directory">[],
   settings?: GoSettings,
   onCompile?: () => void,
 ): Promise<FlagSelection> {
-  const names = [...new Set(packages.flatMap(({ directory }) => testsIn(directory)))];
+  const names = [...new Set(packages.flatMap(({ directory }) => testsIn(plugins, directory)))];
   const added = new Map(
     packages.flatMap(({ prefix, directory }) =>
-      addedTests(directory).map((test) => [prefix + test.name, test] as const),
+      addedTests(plugins, directory).map((test) => [prefix + test.name, test] as const),
     ),
   );
   try {
@@ -97,11 +98,12 @@ export function selectGoTests(
  * ones that are among the `wanted` tests of all packages.
  */
 export function declaredAndWanted(
+  plugins: Plugins,
   { prefix, directory }: NamedPackage,
   names: readonly string[],
   wanted: readonly TestInfo[],
 ): readonly TestInfo[] {
-  const added = addedTests(directory).filter(({ name }) => names.includes(name));
+  const added = addedTests(plugins, directory).filter(({ name }) => names.includes(name));
   return [
     ...goTests(names.filter((name) => !added.some((test) => test.name === name))),
     ...added.filter(({ name }) => wanted.some((test) => test.name === prefix + name)),

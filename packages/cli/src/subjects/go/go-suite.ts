@@ -11,7 +11,6 @@ import { Scratch } from "../../running/run-directory.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { prepareProcesses } from "../process/process-suite.ts";
 import { codeAtLocation, followAnchors } from "./anchors.ts";
-import { clusterTests } from "./cluster/select-cluster.ts";
 import { withContainerAdvice } from "./container.ts";
 import { engineLines, realTimeLine } from "./engine-lines.ts";
 import { withCoverage } from "./go-coverage.ts";
@@ -19,6 +18,7 @@ import { loadError, NoTests, rethrowGoError } from "./go-package.ts";
 import { findPackages, type NamedPackage } from "./go-packages.ts";
 import { declaredAndWanted, selectByFlags, selectGoTests, testsIn } from "./go-select.ts";
 import { maskModulePaths, moduleAndPackage, moduleRoot } from "./modules.ts";
+import { type Plugins, usesOption } from "./plugin.ts";
 import { openRealTime } from "./real-time-suite.ts";
 import type { GoSuite } from "./record-timeline.ts";
 import { joinSuites } from "./several-packages.ts";
@@ -29,6 +29,7 @@ type Select = (names: ReadonlyMap<string, readonly string[]>) => readonly TestIn
 
 /** `args` are for the test binaries. `goSettings` is set if there is only one package. */
 type GoRequest = OpenRequest & {
+  readonly plugins: Plugins;
   readonly args: readonly string[];
   readonly goSettings?: GoSettings;
 };
@@ -36,23 +37,41 @@ type GoRequest = OpenRequest & {
 const matcherLine = "raft-stress: compiling the matcher for -run and -skip, which happens once ...";
 
 /** Compiles the tests of `--go`. Throws UserError if that is not possible. */
-export async function openGo(request: OpenRequest, given: string): Promise<GoSuite> {
-  const suite = await openPackages(request, given);
+export async function openGo(
+  plugins: Plugins,
+  request: OpenRequest,
+  given: string,
+): Promise<GoSuite> {
+  const suite = await openPackages(plugins, request, given);
   return request.options.coverage ? withCoverage(suite) : suite;
 }
 
-async function openPackages(request: OpenRequest, given: string): Promise<GoSuite> {
+async function openPackages(
+  plugins: Plugins,
+  request: OpenRequest,
+  given: string,
+): Promise<GoSuite> {
   await prepareProcesses(request);
-  const { packages, patterns, untested, listCommand } = await findPackages(given, request.request);
+  const { packages, patterns, untested, listCommand } = await findPackages(
+    plugins,
+    given,
+    request.request,
+  );
   const [first] = packages as readonly [NamedPackage];
   const settings = await goSettings(first.directory).catch(rethrowGoError);
   const directories = packages.map(({ directory }) => directory);
   maskModulePaths(directories);
   const withFlags = withMovedLines(withGoFlags(request, settings), directories);
-  const selection = await selectByFlags(withFlags.options.testArgs, packages, settings, () => {
-    if (!request.options.quiet) request.output.notify(matcherLine);
-  });
-  const opened = { ...withFlags, args: selection.args };
+  const selection = await selectByFlags(
+    plugins,
+    withFlags.options.testArgs,
+    packages,
+    settings,
+    () => {
+      if (!request.options.quiet) request.output.notify(matcherLine);
+    },
+  );
+  const opened = { ...withFlags, plugins, args: selection.args };
   const select: Select = (names) => {
     const { tests, warnings } = selectGoTests(patterns, selection, names, listCommand);
     for (const warning of warnings) opened.warn(warning);
@@ -63,10 +82,9 @@ async function openPackages(request: OpenRequest, given: string): Promise<GoSuit
     packages.length > 1
       ? openSeveral(opened, packages, select, unselected)
       : openSingle({ ...opened, goSettings: settings }, packages, select);
-  const suite = await withContainerAdvice(opened, directories, opening);
+  const suite = await withContainerAdvice(plugins, opened, directories, opening);
   await checkUnselected(opened, unselected);
-  for (const notice of unusedBy(directories, suite, request.request.given ?? []))
-    reportNotice(opened, notice);
+  for (const notice of unusedBy(opened, directories, suite)) reportNotice(opened, notice);
   const directoryOf = ({ prefix = "" }: TestInfo) =>
     packages.find((each) => each.prefix === prefix)!.directory;
   return {
@@ -79,17 +97,17 @@ async function openPackages(request: OpenRequest, given: string): Promise<GoSuit
 }
 
 /** Reports the given options that need a kind of package, which only its sources show. */
-function unusedBy(directories: readonly string[], suite: GoSuite, given: readonly OptionName[]) {
+function unusedBy({ plugins, request }: GoRequest, directories: readonly string[], suite: GoSuite) {
   const namesState = isStateNameList(suite.opened.options.goNames ?? "");
-  const hasCluster = () => directories.some((each) => clusterTests(each).length > 0);
+  const isUnused = (name: OptionName) =>
+    request.given?.includes(name) === true &&
+    !directories.some((each) => usesOption(plugins, each, name));
   return [
-    given.includes("workloads") &&
-      !hasCluster() &&
+    isUnused("workloads") &&
       noEffect("workloads", "it needs a package that defines RaftStressCluster"),
-    given.includes("goNames") &&
+    isUnused("goNames") &&
       suite.goRuns?.tests.isLab === false &&
       !namesState &&
-      !hasCluster() &&
       noEffect("goNames", "it needs a lab that uses labrpc"),
   ].filter((notice) => notice !== false);
 }
@@ -145,19 +163,22 @@ async function openSeveral(
 ): Promise<GoSuite> {
   // Each package adds an exit listener that removes its temporary files.
   process.setMaxListeners(0);
-  const wanted = select(new Map(packages.map((each) => [each.prefix, testsIn(each.directory)])));
+  const testsOf = ({ directory }: NamedPackage) => testsIn(opened.plugins, directory);
+  const wanted = select(new Map(packages.map((each) => [each.prefix, testsOf(each)])));
   const suites = new Map<string, GoSuite>();
   const names = new Map<string, readonly string[]>();
   for (const each of packages) {
     const { prefix } = each;
     // Listing the tests runs TestMain, which may be all that a package has to test.
-    const hasOnlyMain = testsIn(each.directory).length === 0 && hasTestMain(each.directory);
+    const hasOnlyMain = testsOf(each).length === 0 && hasTestMain(each.directory);
     if (!hasOnlyMain && !wanted.some(({ name }) => name.startsWith(prefix))) {
       unselected.push(each.directory);
       continue;
     }
     try {
-      const suite = await openPackage(opened, each, (all) => declaredAndWanted(each, all, wanted));
+      const suite = await openPackage(opened, each, (all) =>
+        declaredAndWanted(opened.plugins, each, all, wanted),
+      );
       suites.set(prefix, suite);
       names.set(
         prefix,
@@ -179,18 +200,19 @@ async function openSeveral(
 
 async function openPackage(
   opened: GoRequest,
-  { go, directory, prefix, folderName }: NamedPackage,
+  named: NamedPackage,
   select: (names: readonly string[]) => readonly TestInfo[],
 ): Promise<GoSuite> {
+  const { directory, prefix } = named;
   const scratch = new Scratch();
-  const { options, output, args } = opened;
+  const { options, output, args, plugins } = opened;
   const label = prefix.replace(/\.$/, ": ");
   const notify: OpenRequest["warn"] = (line, kind) => opened.warn(`${label}${line}`, kind);
   const announce = (line: string) => {
     if (!options.quiet) output.notify(`raft-stress: ${label}${line}`);
   };
   const printFindings = (findings: string) => reportFindings(opened, findings, label);
-  const common = { go, directory, prefix, folderName, scratch, args, select, notify, announce };
+  const common = { ...named, plugins, scratch, args, select, notify, announce };
   const openReal = (print: typeof printFindings, why?: string, signal?: AbortSignal) =>
     openRealTime(opened, common, { print, why, signal });
   const packageInfo = { sourceDirectory: directory, sources: () => sourcesOfModule(directory) };

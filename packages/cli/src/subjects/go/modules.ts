@@ -11,6 +11,7 @@ import { Project } from "../../results/fingerprint/project.ts";
 import type { LogHeader } from "../../results/log-file.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { testsIn } from "./go-select.ts";
+import type { Plugins } from "./plugin.ts";
 
 const rootOf = (directory: string) => dirname(moduleFile(directory) ?? directory);
 
@@ -38,6 +39,7 @@ export function maskModulePaths(directories: readonly string[]): void {
  * another module or needs other build tags.
  */
 export function entriesOfDeletedTests(
+  plugins: Plugins,
   entries: readonly AcceptedFailure[],
   ran: readonly NamedTest[],
   directory: string,
@@ -50,7 +52,7 @@ export function entriesOfDeletedTests(
   const isDeclared = (owner: Pick<NamedTest, "module" | "package">, name: string) =>
     modulesOf(owner)
       .map(({ root }) => join(root, owner.package ?? "."))
-      .some((path) => existsSync(path) && testsIn(path).includes(name.split("/")[0]!));
+      .some((path) => existsSync(path) && testsIn(plugins, path).includes(name.split("/")[0]!));
   // If none of the tests that ran is declared here, the runs came from different sources.
   if (!ran.some((test) => isDeclared(test, testNameOf(test)))) return new Set();
   return new Set(
@@ -64,10 +66,10 @@ export function entriesOfDeletedTests(
  * Returns the only package in the project that has the test of a log, or else the only such one
  * with the name of the log's package.
  */
-export function findMoved({ options: { go = "" }, test }: LogHeader): string {
+export function findMoved(plugins: Plugins, { options: { go = "" }, test }: LogHeader): string {
   const files = new Project(process.cwd()).files.filter((file) => file.endsWith("_test.go"));
   const all = [...new Set(files.map(dirname))].filter((each) =>
-    testsIn(each).includes(test.split("/")[0]!),
+    testsIn(plugins, each).includes(test.split("/")[0]!),
   );
   const found = all.length > 1 ? all.filter((each) => basename(each) === basename(go)) : all;
   if (found.length === 1) return `./${relative(".", found[0]!)}`;

@@ -1,11 +1,13 @@
 // Finds the Go packages that a command without --go means. This only reads sources.
+
 import { basename, dirname } from "node:path";
 import { UserError } from "../../terminal/exit-codes.ts";
 import type { Candidate, CodeSearch, FoundCode } from "../candidate.ts";
 import { packageArguments } from "./go-packages.ts";
 import { selectByFlags, selectGoTests, testsIn } from "./go-select.ts";
+import type { Plugins } from "./plugin.ts";
 
-export async function nearbyPackages(search: CodeSearch): Promise<FoundCode> {
+export async function nearbyPackages(plugins: Plugins, search: CodeSearch): Promise<FoundCode> {
   const { files, root, cwd, patterns } = search;
   const directories = [
     ...new Set(files.filter((file) => file.endsWith("_test.go")).map((file) => dirname(file))),
@@ -23,7 +25,7 @@ export async function nearbyPackages(search: CodeSearch): Promise<FoundCode> {
   const all = choices(directories);
   const selecting = new Map<string, readonly string[]>();
   for (const directory of directories) {
-    const words = await wordsWithTests(directory, patterns);
+    const words = await wordsWithTests(plugins, directory, patterns);
     // As under `go test`, the package of the current directory comes before those below it.
     if (directory === root && words.length === patterns.length)
       return { all, fitting: [candidate([root])] };
@@ -36,10 +38,10 @@ export async function nearbyPackages(search: CodeSearch): Promise<FoundCode> {
   return { all, fitting: isCovered && needed.length > 0 ? [candidate(needed)] : [] };
 }
 
-async function wordsWithTests(directory: string, words: readonly string[]) {
+async function wordsWithTests(plugins: Plugins, directory: string, words: readonly string[]) {
   if (words.length === 0) return words;
-  const selection = await selectByFlags(undefined, [{ directory, prefix: "" }]);
-  const names = new Map([["", testsIn(directory)]]);
+  const selection = await selectByFlags(plugins, undefined, [{ directory, prefix: "" }]);
+  const names = new Map([["", testsIn(plugins, directory)]]);
   return words.filter((word) => {
     try {
       return selectGoTests([word], selection, names).tests.length > 0;

@@ -1,7 +1,6 @@
 // Compiles a Go package for runs in real time.
 import { join } from "node:path";
 import { withoutFlag } from "@raft-stress/engine/arguments";
-import { isLabBuild } from "@raft-stress/go/lab-build";
 import type { TestInfo } from "../../jobs/select.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
@@ -9,18 +8,19 @@ import type { Scratch } from "../../running/run-directory.ts";
 import type { Suite } from "../../running/suite.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { processSuite } from "../process/process-suite.ts";
-import { clusterTests, skipClusterTests } from "./cluster/select-cluster.ts";
 import { staleProgramsLine } from "./engine-lines.ts";
 import { compile, listTests, NoTests, rebuiltLine, withProgress } from "./go-package.ts";
 import type { NamedPackage } from "./go-packages.ts";
 import { testsIn } from "./go-select.ts";
 import { goTarget } from "./go-target.ts";
+import { nativeOnlyIn, type Plugins } from "./plugin.ts";
 import { openPlaces } from "./run-places.ts";
 import { checkOrderOptions, sharingCandidates } from "./test-order/order-of.ts";
 import { withRealTimeOrders } from "./test-order/real-time-orders.ts";
 
 /** A Go package whose tests are to be run. */
 export interface TestedPackage extends NamedPackage {
+  readonly plugins: Plugins;
   readonly scratch: Scratch;
   /** The arguments for the test binary. */
   readonly args: readonly string[];
@@ -40,15 +40,12 @@ interface RealTimeRequest {
   readonly signal: AbortSignal | undefined;
 }
 
-const ownDirectoryAdvice =
-  "If this package cannot run tests, for example because it parses flags in init, move the " +
-  "file with RaftStressCluster into its own directory.";
-
 export async function openRealTime(
   opened: OpenRequest,
-  { go, directory, prefix, folderName, scratch, args, select, notify, announce }: TestedPackage,
+  { plugins, select, notify, announce, ...tested }: TestedPackage,
   { print, why, signal }: RealTimeRequest,
 ): Promise<Suite> {
+  const { go, directory, prefix, folderName, scratch, args } = tested;
   const { options, output } = opened;
   const { race, tags, testArgs, shuffle } = options;
   const extension = process.platform === "win32" ? ".exe" : "";
@@ -61,16 +58,18 @@ export async function openRealTime(
     : withProgress(compile({ ...build, signal }, output.notify), directory, announce));
   print(findings);
   if (whyNotFresh !== undefined) notify(staleProgramsLine(whyNotFresh, build.usesCaller));
+  const nativeOnly = nativeOnlyIn(plugins, directory);
   const names = await listTests(build, withoutFlag("run", args)).catch((error) => {
-    if (!(error instanceof UserError) || clusterTests(directory).length === 0) throw error;
+    if (!(error instanceof UserError) || nativeOnly === undefined) throw error;
     // The only tests of the package may be those that raft-stress adds.
     if (error instanceof NoTests) return [];
-    error.message += `\n${ownDirectoryAdvice}`;
+    error.message += `\n${nativeOnly.advice}`;
     throw error;
   });
   const omit = (line: string) => notify(line, "omission");
-  if (why !== undefined) skipClusterTests(directory, why, () => select(testsIn(directory)), omit);
-  const isLab = isLabBuild(places);
+  if (why !== undefined)
+    nativeOnly?.skip(directory, why, select(testsIn(plugins, directory)), omit);
+  const isLab = plugins.some((plugin) => plugin.ownsAll?.(places));
   if (why !== undefined) checkOrderOptions(options, names, isLab, notify);
 
   const timeoutMs = runTimeoutMs(options);

@@ -1,9 +1,9 @@
 // Repeats a Go run to record its timeline.
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
-import type { CompiledTests, GoJob, GoRun, GoRunner } from "@raft-stress/go";
+import type { CompiledTests, GoJob, GoRun, GoRunner, TestKind } from "@raft-stress/go";
 import type { Job } from "@raft-stress/results";
-import { type Scope, type Timeline, timelineOfTrace } from "@raft-stress/timeline";
+import type { Scope, Timeline } from "@raft-stress/timeline";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { RunResult } from "../../results/run-result.ts";
@@ -66,33 +66,7 @@ export function recording(scope: Scope): Partial<GoJob> {
   return { isRecorded: true, hasTimeline: true, scope };
 }
 
-const codeTopics = "SETS COND CHAN LINE".split(" ");
-const labTopics = "PROP APPL PERS".split(" ");
-const libraryTopics = "SEND RECV ANSW REPL DROP STAT CMIT SAVE SNAP CONF".split(" ");
-
-/** For real servers, adds what their timeline lacks, or makes one from their trace. */
-export function timelineOf(run: GoRun): Timeline | undefined {
-  const { cluster, entries = [], hooks, ownRaft } = run;
-  if (cluster === undefined) return run.timeline;
-  const timeline = run.timeline ?? timelineOfTrace(entries);
-  const observed = new Set([
-    ...(timeline.hasObjects ? codeTopics : []),
-    ...(hooks ? [...libraryTopics, "PROP"] : []),
-    ...(hooks?.library === "hashicorp/raft" ? ["APPL"] : []),
-    ...(ownRaft?.isRead ? ["SETS", "STAT"] : []),
-  ]);
-  // With etcd-io/raft the application persists the state, so the hooks see no saves.
-  if (hooks?.library === "etcd-io/raft") observed.delete("SAVE");
-  const all = [...codeTopics, ...labTopics, ...libraryTopics];
-  const unobservedTopics = all.filter((topic) => !observed.has(topic));
-  return { ...timeline, unobservedTopics, fieldsNote: fieldsNoteOf(timeline, run) };
-}
-
-function fieldsNoteOf({ hasObjects, fieldsNote }: Timeline, { hooks, ownRaft }: GoRun) {
-  if (hooks?.whyIncomplete)
-    return `what ${hooks.library} has reported is incomplete: ${hooks.whyIncomplete}`;
-  if (hasObjects || ownRaft?.isRead) return fieldsNote;
-  return hooks
-    ? `the servers' own fields are not recorded; this is what ${hooks.library} has reported`
-    : "the servers' own fields are not recorded, and they have no Raft with hooks";
+/** Returns the timeline of a run of this kind. */
+export function timelineOf(kind: TestKind, run: GoRun): Timeline | undefined {
+  return kind.timelineOf?.(run) ?? run.timeline;
 }

@@ -1,6 +1,5 @@
 import { sharingTests } from "@raft-stress/engine/arguments";
 import { maxStallMs } from "@raft-stress/engine/run/variation";
-import { isTrialPlan } from "@raft-stress/go/cluster";
 import { explainingSteps, findingOf } from "@raft-stress/results";
 import { replayOfLog } from "../../options/invocation.ts";
 import type { Options } from "../../options/table.ts";
@@ -25,8 +24,9 @@ export async function reduceGo(
   const { explainBudget, plan, slowLines, startTime } = options;
   const { run, deadlines, provenLines } = request;
   if (run.failure?.isStoppedByFor) return { type: "unrecorded" };
+  const isTrial = experiments.kindOf(run.job.test).isTrialPlan?.(plan);
   // --plan and --slow-lines replay a failure that is already shrunk.
-  const isShrunk = slowLines || isTrialPlan(plan) || (plan && explainBudget === undefined);
+  const isShrunk = slowLines || isTrial || (plan && explainBudget === undefined);
   // Most failures that a lab's report explains are errors of logic, which no delay provokes.
   const isBrief =
     experiments.isLab && !!findingOf(run.failure, "explanation") && explainBudget === undefined;

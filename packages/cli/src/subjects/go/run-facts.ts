@@ -1,12 +1,5 @@
 import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/engine/run/variation";
-import {
-  type BusyLoop,
-  type GoRun,
-  gapLine,
-  relevantGaps,
-  uncheckedWith,
-  weakenedBy,
-} from "@raft-stress/go";
+import type { BusyLoop, GoRun, TestKind } from "@raft-stress/go";
 import { shownPath } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import type { Options } from "../../options/table.ts";
@@ -22,21 +15,10 @@ function isBusy({ exitCode, cpuMs, virtualMs = 0, systemMs }: GoRun): boolean {
 /** Returns the facts observed in a run on the virtual clock, other than its outcome. */
 export function factsOf(
   run: GoRun,
-  options: Pick<Options, "slowLines" | "skipInvariants">,
+  { slowLines = "" }: Pick<Options, "slowLines">,
 ): readonly CommandFact[] {
-  const { slowLines = "", skipInvariants } = options;
-  const { gaps = [], fault, switches } = run;
-  const facts: CommandFact[] = relevantGaps(gaps, skipInvariants).map((gap) => ({
-    ...(gap.isInherent ? { kind: "notCovered" } : { kind: "warning", qualifies: "checksOff" }),
-    text: gapLine(gap),
-    topic: gap.reason,
-    weakens: weakenedBy(gap),
-    // Prefer the warning with the fewest missing inputs, because a run that ends early lacks more
-    // of them. One with advice stands for several RPCs, of which a run may send only some.
-    order: gap.advice ? -gap.inputs.length : gap.inputs.length,
-  }));
-  for (const invariant of uncheckedWith(gaps)) facts.push({ kind: "unchecked", invariant });
-  facts.push(...stateFacts(run));
+  const { fault, switches } = run;
+  const facts = [...stateFacts(run)];
   if (fault !== undefined) {
     // The error, and the line that threw it.
     const [error, place = ""] = fault.split(/\n\s*/);
@@ -57,10 +39,6 @@ export function factsOf(
       "--exec 'go test'";
     facts.push({ kind: "omission", topic: "left-out files", text });
   }
-  // Only a lab has `gaps`.
-  const isLabPass = run.gaps !== undefined && run.verdict.outcome === "pass";
-  const warning = isLabPass && /(?<=^|\.\.\.)warning: .{1,200}/m.exec(run.output.toString());
-  if (warning) facts.push({ kind: "testerWarning", text: warning[0] });
   facts.push(...discardedFacts(run.discardedChange));
   for (const line of run.pollingLoops ?? []) facts.push({ kind: "pollingLoop", line });
   if (isBusy(run))
@@ -74,10 +52,14 @@ export function factsOf(
 }
 
 /** `names` is undefined unless the user has asked to compare the replicas. */
-export function comparisonFacts(run: GoRun, names: readonly string[] | undefined): CommandFact[] {
+export function comparisonFacts(
+  { whyNoReplicas }: TestKind,
+  run: GoRun,
+  names: readonly string[] | undefined,
+): CommandFact[] {
   if (names === undefined) return [];
   if (run.replicas) return replicaFacts(run.replicas, run.verdict.outcome);
-  if (run.cluster) return uncomparedFacts("no FSM of hashicorp/raft was found", names);
+  if (whyNoReplicas) return uncomparedFacts(whyNoReplicas, names);
   // Without a service, --check-state is about Raft alone.
   return names.length > 0 ? uncomparedFacts("no service of a lab was found", names) : [];
 }
@@ -106,10 +88,13 @@ function stateFacts({ stateCheck: check }: GoRun): readonly CommandFact[] {
 const minIterationsPerMs = 200;
 
 /** Names the loop that made a run of a lab or of real servers slower than real time. */
-export function busyLoopFacts(test: string, run: GoRun): readonly CommandFact[] {
+export function busyLoopFacts(
+  test: string,
+  { hasServers }: TestKind,
+  run: GoRun,
+): readonly CommandFact[] {
   const { hottestLoop: loop, cpuMs, virtualMs } = run;
   // Other tests may be CPU-intensive on purpose.
-  const hasServers = run.gaps !== undefined || run.cluster !== undefined;
   if (!hasServers || loop === undefined || virtualMs === undefined) return [];
   if (cpuMs < Math.max(500, virtualMs) || loop.rounds < minIterationsPerMs * cpuMs) return [];
   return [{ kind: "busyLoop", test, line: loop.line, cost: costText(cpuMs, virtualMs), cpuMs }];

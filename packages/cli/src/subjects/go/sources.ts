@@ -1,4 +1,5 @@
 // Finds the files that the tests of Go packages depend on.
+
 import { existsSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
@@ -18,6 +19,7 @@ import {
 } from "../process/sources.ts";
 import { variablesIn } from "../process/variables.ts";
 import { findPackages } from "./go-packages.ts";
+import type { Plugins } from "./plugin.ts";
 
 /** Returns the files and links below a directory, excluding the output directories of commands. */
 function filesBelow(dir: string): readonly string[] {
@@ -105,9 +107,12 @@ async function goSources(
   };
 }
 
-export async function describePackages(request: SessionRequest): Promise<TestSubject> {
+export async function describePackages(
+  plugins: Plugins,
+  request: SessionRequest,
+): Promise<TestSubject> {
   const { options } = request;
-  const { packages, patterns } = await findPackages(options.go!, request);
+  const { packages, patterns } = await findPackages(plugins, options.go!, request);
   const directories = packages.map((each) => each.directory);
   const root = dirname(moduleFile(directories[0]!) ?? directories[0]!);
   const settings = await goSettings(directories[0]!);

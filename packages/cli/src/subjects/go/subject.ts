@@ -5,37 +5,40 @@ import type { SessionRequest } from "../../running/request.ts";
 import type { Subject } from "../../running/subject.ts";
 import type { Output } from "../../terminal/output.ts";
 import { followAnchors } from "./anchors.ts";
-import { suggestLongLog } from "./cluster/long-log-suggestion.ts";
 import { findPackages } from "./go-packages.ts";
 import { selectByFlags, selectGoTests } from "./go-select.ts";
 import { openGo, sourcesOfModule } from "./go-suite.ts";
 import { longestDelays } from "./longest-delays.ts";
 import { entriesOfDeletedTests, findMoved } from "./modules.ts";
-import { addedTests } from "./plans/plan-tests.ts";
+import { addedTests, type Plugins } from "./plugin.ts";
 import { describePackages, moduleFiles } from "./sources.ts";
 import { suggest } from "./suggestion.ts";
 
 /** The tests of Go packages. What an ordinary run does not need is loaded on demand. */
-export const goSubject: Subject = {
-  open: (opened) => openGo(opened, opened.options.go!),
-  list,
-  suggest,
-  suggestForGap: suggestLongLog,
-  recorder: async (...logged) => (await import("./recording/log-recorder.ts")).recorder(...logged),
-  debug: async (debugging) => (await import("./debug-go.ts")).debugGo(debugging),
+export const goSubject = (plugins: Plugins): Subject => ({
+  open: (opened) => openGo(plugins, opened, opened.options.go!),
+  list: (...listed) => list(plugins, ...listed),
+  suggest: (...finished) => suggest(plugins, ...finished),
+  suggestForGap: (...finished) =>
+    plugins.map((it) => it.suggestForGap?.(...finished)).findLast(Boolean),
+  recorder: async (...logged) =>
+    (await import("./recording/log-recorder.ts")).recorder(plugins, ...logged),
+  debug: async (debugging) => (await import("./debug-go.ts")).debugGo(plugins, debugging),
   checkout: {
-    describe: describePackages,
-    patternsOf: async (request) => (await findPackages(request.options.go!, request)).patterns,
+    describe: (request) => describePackages(plugins, request),
+    patternsOf: async (request) =>
+      (await findPackages(plugins, request.options.go!, request)).patterns,
     filesIn: moduleFiles,
   },
-  watchedFiles: async (request) => (await import("./watched-files.ts")).watchedFiles(request),
+  watchedFiles: async (request) =>
+    (await import("./watched-files.ts")).watchedFiles(plugins, request),
   releaseCache: async () => (await import("@raft-stress/engine/build/leases")).releaseLeases(),
   entriesOfDeletedTests({ acceptance, options, request, tests }) {
     const selectsTests = options.testArgs || request.patterns.some((word) => !word.startsWith("."));
     if (acceptance === undefined || selectsTests) return undefined;
-    return entriesOfDeletedTests(acceptance.entries, tests, request.directory);
+    return entriesOfDeletedTests(plugins, acceptance.entries, tests, request.directory);
   },
-  findMoved,
+  findMoved: (header) => findMoved(plugins, header),
   followSlowLines({ slowLines, go }) {
     let hasChangedLine = false;
     const sources = () => sourcesOfModule(resolve(go!));
@@ -46,17 +49,17 @@ export const goSubject: Subject = {
   },
   longestDelays,
   shrinksSlowly: true,
-};
+});
 
 /** Reads the test names from the sources, which is faster than compiling them. */
-async function list(request: SessionRequest, output: Output): Promise<void> {
+async function list(plugins: Plugins, request: SessionRequest, output: Output): Promise<void> {
   const { options } = request;
-  const { packages, patterns, listCommand } = await findPackages(options.go!, request);
+  const { packages, patterns, listCommand } = await findPackages(plugins, options.go!, request);
   const names = packages.map(({ prefix, directory }) => {
-    const added = addedTests(directory).map(({ name }) => name);
+    const added = addedTests(plugins, directory).map(({ name }) => name);
     return [prefix, [...runnableTests(directory), ...added]] as const;
   });
-  const chosen = await selectByFlags(options.testArgs, packages);
+  const chosen = await selectByFlags(plugins, options.testArgs, packages);
   const { tests } = selectGoTests(patterns, chosen, new Map(names), listCommand);
   const isAll = patterns.length === 0 && !options.testArgs;
   const added = [...chosen.added].map(([name, test]) => ({ ...test, name }));

@@ -1,6 +1,6 @@
 // A race in the course's tester ends a run through no fault of the user's Raft. Such a run has
 // neither passed nor failed, so a run with another seed takes its place.
-import { isTesterRace } from "@raft-stress/go";
+import type { TestKind } from "@raft-stress/go";
 import { formatSeed, type Job, parseSeed, runSeed } from "@raft-stress/results";
 import { discard, type JudgedRun } from "./virtual-runs.ts";
 
@@ -10,11 +10,12 @@ const maxTries = 20;
 /** If each try has the race, the result passes, but lacks the evidence that the test has ended. */
 export async function runPastTesterRace(
   job: Job,
+  kind: TestKind,
   run: (job: Job) => Promise<JudgedRun>,
 ): Promise<JudgedRun> {
   let judged = await run(job);
   let races = 0;
-  while (isTesterRace(judged.result.failure) && ++races < maxTries) {
+  while (kind.isTesterRace?.(judged.result.failure) && ++races < maxTries) {
     discard(judged);
     const seed = formatSeed(runSeed(parseSeed(job.seed)!, job.test, races));
     judged = await run({ ...job, seed });

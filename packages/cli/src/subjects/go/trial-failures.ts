@@ -1,18 +1,20 @@
 // Besides the runs that the user asks for, trial runs examine the tested code: its servers, its
 // messages and its need for speed. They have fixed seeds and their own plan and schedule.
-import { isTesterRace, type Variation } from "@raft-stress/go";
+import type { GoRunner, Variation } from "@raft-stress/go";
 import { replayCommandFor } from "../../options/invocation.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import { discard, hasNoVerdict, type JudgedRun } from "./virtual-runs.ts";
 
 /** Keeps the first failed trial run of each test and cause, until the command counts it. */
 export class TrialFailures {
+  readonly #runner: GoRunner;
   readonly #origin: LogOrigin;
   readonly #announce: (line: string) => void;
   readonly #seen = new Set<string>();
   readonly #kept: JudgedRun[] = [];
 
-  constructor(origin: LogOrigin, announce: (line: string) => void) {
+  constructor(runner: GoRunner, origin: LogOrigin, announce: (line: string) => void) {
+    this.#runner = runner;
     this.#origin = origin;
     this.#announce = announce;
   }
@@ -25,7 +27,7 @@ export class TrialFailures {
     if (
       failure === undefined ||
       hasNoVerdict(judged) ||
-      isTesterRace(failure) ||
+      this.#runner.kindOf(job.test).isTesterRace?.(failure) ||
       this.#seen.has(key)
     ) {
       discard(judged);

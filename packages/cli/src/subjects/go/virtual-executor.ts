@@ -140,6 +140,7 @@ export class VirtualExecutor implements Executor {
   /** Returns undefined if the test needs real time. */
   async #simulate(job: Job, turn: Turn, report: OnResult, signal?: AbortSignal) {
     this.#active.set(job, performance.now());
+    const kind = this.#dependencies.runner.kindOf(job.test);
     let judged: JudgedRun | undefined;
     const setFailed = (failed: JudgedRun | undefined) => {
       if (failed !== undefined && this.#active.has(job)) this.#failed.set(job, failed);
@@ -150,7 +151,7 @@ export class VirtualExecutor implements Executor {
       report(result);
     };
     const run = (chosen: Job, order?: TestOrder, postponeSignal?: AbortSignal) =>
-      runPastTesterRace(chosen, (tried) =>
+      runPastTesterRace(chosen, kind, (tried) =>
         this.runs.runWithRetryIfOverloaded(tried, order ? { variation: order } : {}, {
           postponeSignal,
           onUndecided: (first) => setFailed(first && withUnexaminedSpeed(first)),
@@ -182,7 +183,7 @@ export class VirtualExecutor implements Executor {
       // A run that has failed on a full disk is not counted.
       if (hasVerdict && judged.run.exitCode !== 0) checkSpace(this.#dependencies.scratch);
       setFailed(hasVerdict && judged.result.failure ? judged : undefined);
-      this.#dependencies.pending.push(...busyLoopFacts(job.test, judged.run));
+      this.#dependencies.pending.push(...busyLoopFacts(job.test, kind, judged.run));
       const { whyRealTime, failedBeforeStop = false } = judged.run;
       if (failedBeforeStop) this.#failedBeforeStop.add(testAndPlaceOf(judged.result));
       const reportPosition = this.#locating.get(job);

@@ -32,6 +32,7 @@ import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../process/lab-line.ts";
 import { RunLog } from "../process/run-log.ts";
 import { assertionFacts, lacksAssertions } from "./assertion-facts.ts";
+import type { OpenedKind } from "./opened-kind.ts";
 import { comparisonFacts, factsOf } from "./run-facts.ts";
 import { orderOf } from "./test-order/order-of.ts";
 
@@ -46,16 +47,11 @@ export interface JudgedRun {
   readonly outputFile: string;
 }
 
-/** The part of `ClusterRuns` that each run needs. */
-interface ClusterFindings {
-  withFindings(result: RunResult, run: GoRun, variation: Variation): RunResult;
-}
-
 export interface VirtualRunsDependencies {
   readonly runner: GoRunner;
   readonly scratch: Scratch;
   readonly options: Options;
-  readonly cluster: ClusterFindings | undefined;
+  readonly kinds: readonly OpenedKind[];
   /** See `SessionRequest`. */
   readonly loggedHash?: string | undefined;
   /** The facts that `takeFacts` will return. The runner adds to them too. */
@@ -103,21 +99,21 @@ let lastOutputNumber = 0;
 
 /** Executes and judges individual runs of a Go package on the virtual clock. */
 export class VirtualRuns {
+  readonly kinds: readonly OpenedKind[];
   readonly #runner: GoRunner;
   readonly #scratch: Scratch;
   readonly #options: Options;
-  readonly #cluster: ClusterFindings | undefined;
   readonly #pending: CommandFact[];
   readonly #speedFindings = new Map<string, SpeedFinding>();
   readonly #onTrialFailure;
   readonly #loggedHash: string | undefined;
 
   constructor(dependencies: VirtualRunsDependencies) {
-    const { runner, scratch, options, cluster, pending, loggedHash } = dependencies;
+    const { runner, scratch, options, kinds, pending, loggedHash } = dependencies;
     this.#onTrialFailure = dependencies.onTrialFailure ?? discard;
     this.#loggedHash = loggedHash;
     this.#pending = pending;
-    this.#cluster = cluster;
+    this.kinds = kinds;
     this.#runner = runner;
     this.#scratch = scratch;
     this.#options = options;
@@ -178,7 +174,10 @@ export class VirtualRuns {
       ...(run.required &&
         variation.plan === this.#runner.planOf(job) && { required: run.required }),
     };
-    const result = this.#cluster?.withFindings(plainResult, run, variation) ?? plainResult;
+    const result = this.kinds.reduce<RunResult>(
+      (inner, kind) => kind.withFindings(inner, run, variation),
+      plainResult,
+    );
     const isFast = options.machine === "fast";
     return { run, outputFile, result: isFast ? { ...result, onFastMachine: true } : result };
   }
@@ -310,22 +309,14 @@ export class VirtualRuns {
       ...(lostChecks.length > 0 && { lostChecks }),
       facts: [
         ...factsOf(run, this.#options),
-        ...comparisonFacts(run, checkedFieldsOf(this.#options)),
+        ...comparisonFacts(this.#runner.kindOf(job.test), run, checkedFieldsOf(this.#options)),
         ...assertionFacts(run, this.#runner.binaries),
-        ...(this.#isCourseTest(job, run) ? [{ kind: "courseTest" } as const] : []),
       ],
       ...(run.violationAt !== undefined && { violationAt: run.violationAt }),
       schedule: run.schedule.name,
       variableHashes: run.variableHashes,
       reachedBlocks: run.reachedBlocks,
     };
-  }
-
-  /** Only a lab has `gaps`. Chosen schedules say little about the chance to pass. */
-  #isCourseTest(job: Job, { gaps }: GoRun): boolean {
-    const { repeat: _, ...variation } = variationOf(this.#options);
-    const isVaried = Object.values(variation).some(Boolean);
-    return gaps !== undefined && !isVaried && this.planOf(job) === undefined;
   }
 
   /**

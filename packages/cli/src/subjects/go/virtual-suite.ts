@@ -1,4 +1,4 @@
-import { basename, join } from "node:path";
+import { basename } from "node:path";
 import { hasTestMain, selectsSubtests, sharingTests } from "@raft-stress/engine/arguments";
 import { DoesNotLink, type GoSettings } from "@raft-stress/engine/build/go-tool";
 import {
@@ -6,31 +6,25 @@ import {
   type CompiledTests,
   compileTests,
   GoRunner,
-  gapLine,
-  gapsInHooks,
   NeedsRealTime,
-  relevantGaps,
   whyNotCompiled,
 } from "@raft-stress/go";
-import { clusterFileIn, isTrialPlan } from "@raft-stress/go/cluster";
 import { shownPath } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { formatDuration } from "../../options/durations.ts";
 import { replayCommandFor } from "../../options/invocation.ts";
 import { settingsOf } from "../../options/scopes.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
-import { type Options, variationOf } from "../../options/table.ts";
+import type { Options } from "../../options/table.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
 import { lineNamer } from "./anchors.ts";
 import { goBranchRuns } from "./branch-runs.ts";
-import { ClusterRuns } from "./cluster/cluster-runs.ts";
-import { checkPlanText } from "./cluster/select-cluster.ts";
-import { trialSaver } from "./cluster/trial-log.ts";
 import { DetectorRuns, prepareDetector } from "./detector-runs.ts";
 import { compileError, rebuiltLine, withProgress } from "./go-package.ts";
-import { selectWithPlans } from "./plans/select-plans.ts";
+import type { OpenedKind } from "./opened-kind.ts";
+import { type ListedPackage, nativeOnlyIn } from "./plugin.ts";
 import type { TestedPackage } from "./real-time-suite.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import type { GoRuns, GoSuite } from "./record-timeline.ts";
@@ -65,8 +59,10 @@ export async function openVirtual(
   tested: VirtualPackage,
 ): Promise<VirtualSuite | { readonly why: string; readonly hasFailedNatively?: boolean }> {
   const { options } = opened;
-  const { directory, scratch, notify, announce } = tested;
-  if (options.plan !== undefined) checkPlanText(options.plan, directory);
+  const { plugins, directory, scratch, notify, announce } = tested;
+  const loaded = await Promise.all(plugins.map((plugin) => plugin.load()));
+  for (const each of loaded) each.checkOptions?.(options, directory);
+  const testKinds = loaded.map(({ kind }) => kind);
   let realTime: RealTimeTests | undefined;
   const { tags, race, coverage: cover } = options;
   const { maxWorkers } = opened;
@@ -95,19 +91,21 @@ export async function openVirtual(
     const checksState = options.checkState;
     const compiling = compileTests({
       ...request,
+      kinds: testKinds,
       settings: tested.settings,
       observesAssertions,
       checksState,
       onCompile: onCompileTests,
     });
     const tests = await withProgress(compiling, directory, announce);
-    for (const gap of relevantGaps(gapsInHooks(tests.hooks, tests.network), options.skipInvariants))
-      notify(gapLine(gap), "checksOff");
-    for (const line of scheduleWarnings(options, tests.isLab)) notify(line, "noEffect");
+    for (const each of loaded) each.checkBuild?.(tests, options, notify);
+    if (options.maxStall && (options.schedules ?? (options.slowLines && "in-turn")) === "in-turn")
+      notify("--max-stall: this schedule has no delays", "noEffect");
     if (tests.supportsRaceDetector && !tests.hasRaceDetector)
       opened.facts.add({ kind: "raceDetectable", runs: 0 });
     const runner = new GoRunner({
       tests,
+      kinds: testKinds,
       directory,
       workers: maxWorkers ?? options.workers,
       timeoutMs: runTimeoutMs(options),
@@ -141,39 +139,39 @@ export async function openVirtual(
         await runner.close();
         throw error;
       });
-    const recognised = await runner.recogniseMessages(declared, join(scratch.path, "names"));
-    const file = tests.engine === "native" ? clusterFileIn(directory) : undefined;
-    // The names of real servers get their warnings after the trial run.
-    if (tests.isLab || file === undefined) for (const line of recognised.warnings) notify(line);
-    if (recognised.inferred) announce(recognised.inferred);
-    // Build tags may have excluded the file from the binary.
-    const isBuilt = file?.tests.some((test) => output.split("\n").includes(test));
     const origin = originOf(options, tested.go, tests);
-    const trialFailures = new TrialFailures(origin, opened.isQuestion ? () => {} : announce);
-    const trials = {
+    const trialFailures = new TrialFailures(
       runner,
-      runs: new VirtualRuns({ runner, scratch, options, cluster: undefined, pending }),
+      origin,
+      opened.isQuestion ? () => {} : announce,
+    );
+    const listed: ListedPackage = {
+      ...{ ...tested, opened, tests, runner, origin, declared },
+      listing: output.split("\n"),
       failures: trialFailures,
-      save: trialSaver(opened, tested.go, origin),
+      trialRuns: (own) => new VirtualRuns({ runner, scratch, options, kinds: own, pending }),
     };
-    const cluster = file && isBuilt ? new ClusterRuns({ ...trials, file }, opened) : undefined;
+    const kinds: OpenedKind[] = [];
+    for (const each of loaded) {
+      const kind = await each.open(listed);
+      if (kind !== undefined) kinds.push(kind);
+    }
     const { missingTests = new Map<string, string>(), addedTests = [] } = tests.differences ?? {};
     const names = [
       ...new Set([
         ...declared.filter((name) => !addedTests.includes(name)),
         ...missingTests.keys(),
       ]),
-      ...(cluster ? file!.tests : []),
+      ...kinds.flatMap((kind) => kind.builtTests ?? []),
     ];
     if (names.length === 0) {
       await runner.close();
       const [first] = output.trim().split("\n");
       const printed = first ? `, and prints "${first.slice(0, 200)}"` : "";
       const listsNone = `on the virtual clock its test binary lists no tests${printed}`;
-      // The tests of real servers exist only on the native engine.
       const whyNotNative =
         options.engine === "wasm" ? "--engine wasm was given; leave it out" : tests.whyNotNative;
-      const why = (clusterFileIn(directory) && whyNotNative) || listsNone;
+      const why = (nativeOnlyIn(plugins, directory) && whyNotNative) || listsNone;
       return { why, hasFailedNatively: tests.engine === "native" };
     }
     try {
@@ -183,11 +181,11 @@ export async function openVirtual(
       throw error;
     }
     const planOf: GoRuns["planOf"] = async (job) => {
-      if (cluster?.has(job.test) && !isTrialPlan(options.plan)) await cluster.prepare(job.test);
+      for (const kind of kinds) await kind.prepare?.(job.test);
       return runner.planOf(job);
     };
     // These runs are not counted, so what they find out is dropped.
-    const newRuns = () => new VirtualRuns({ runner, scratch, options, cluster, pending: [] });
+    const newRuns = () => new VirtualRuns({ runner, scratch, options, kinds, pending: [] });
     const goRuns = { runner, tests, scratch, origin, planOf, newRuns };
     return {
       opened,
@@ -197,18 +195,8 @@ export async function openVirtual(
       planOf,
       codeBlocks: tests.coverage?.blocks,
       async select() {
-        const selected = await selectWithPlans(opened, tested, names, tests, cluster);
-        // These runs had a short time limit and no invariants, so they are repeated as a replay
-        // would be. A test that is not selected may be for a part of the lab that is not written.
-        for (const { test, seed, variation: own } of recognised.failedJobs.splice(0)) {
-          if (opened.isQuestion || !selected.some(({ name }) => name === test)) continue;
-          const variation = variationOf(own ?? {});
-          const job = { test, seed, iteration: 0 };
-          trialFailures.add(
-            await trials.runs.runWithRetryIfOverloaded(job, { variation }),
-            variation,
-          );
-        }
+        let selected = tested.select([...names, ...kinds.flatMap((it) => it.offeredTests ?? [])]);
+        for (const kind of kinds) selected = await kind.select(selected);
         return selected;
       },
       async start(...started) {
@@ -224,9 +212,9 @@ export async function openVirtual(
           await prepareDetector(tests, started[0].tests, realTime);
         // Use the session's --for, because a worker deducts its compilation time from it.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
-        const parts = { runner, realTime, scratch, pending, cluster, trialFailures, maxWorkers };
+        const parts = { runner, realTime, scratch, pending, kinds, trialFailures, maxWorkers };
         const plain = sharingCandidates(names, tested.prefix, session).filter(
-          (test) => !tests.isLab && !cluster?.has(test),
+          (test) => !runner.kindOf(test).hasServers,
         );
         const orders = {
           session,
@@ -246,16 +234,6 @@ export async function openVirtual(
     if (!(error instanceof CannotCompile)) throw error;
     return { why: whyNotCompiled(error) };
   }
-}
-
-function scheduleWarnings({ schedules, slowLines, maxStall }: Options, isLab: boolean) {
-  const kinds = schedules ?? (slowLines && "in-turn");
-  return [
-    !isLab &&
-      kinds?.includes("replies") &&
-      "--schedules: no reply is delayed, as that needs labrpc",
-    maxStall && kinds === "in-turn" && "--max-stall: this schedule has no delays",
-  ].filter((line) => typeof line === "string");
 }
 
 function originOf(options: Options, go: string, tests: CompiledTests): LogOrigin {
@@ -289,6 +267,7 @@ function backend(
       return JSON.stringify([origin.codeHash, origin.simulation, settings]);
     },
     runTrial: executor.runTrial,
+    kindOf: (test) => runner.kindOf(test),
     record: (...shown) => executor.record(...shown),
     runInRealTime: (...control) => realTime.control(...control),
     neededBy: (test) => executor.orders.neededBy(test),

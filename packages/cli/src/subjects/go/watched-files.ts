@@ -5,10 +5,14 @@ import type { WatchedFiles } from "../../running/subject.ts";
 import { findPackages } from "./go-packages.ts";
 import { sourcesOfModule } from "./go-suite.ts";
 import { moduleRoot } from "./modules.ts";
+import type { Plugins } from "./plugin.ts";
 
 /** Returns the modules of the tested packages, and those that go.work or a `replace` names. */
-export async function watchedFiles(request: SessionRequest): Promise<WatchedFiles> {
-  const { packages } = await findPackages(request.options.go!, request);
+export async function watchedFiles(
+  plugins: Plugins,
+  request: SessionRequest,
+): Promise<WatchedFiles> {
+  const { packages } = await findPackages(plugins, request.options.go!, request);
   const roots = [...new Set(packages.map(({ directory }) => moduleRoot(directory)))];
   const workspaces = await Promise.all(roots.map(workspaceOf));
   const directories = [...new Set(roots.flatMap((root, i) => localModules(root, workspaces[i])))];

@@ -18,6 +18,7 @@ import {
   rowsOf,
 } from "../../../src/results/tally.ts";
 import { entriesOfDeletedTests } from "../../../src/subjects/go/modules.ts";
+import { goPlugins } from "../../../src/subjects/go-kinds/plugins.ts";
 import { project } from "../../support/project.ts";
 import { finished, testInfo } from "../../support/tests.ts";
 
@@ -218,10 +219,10 @@ it("calls a test deleted only if no module declares it under any build tag", () 
     test,
     reason: "",
   }));
-  expect([...entriesOfDeletedTests(entries, [goTest("TestA")], join(root, "a"))]).toEqual([
-    entries[2],
-  ]);
-  expect(entriesOfDeletedTests(entries, [goTest("TestElsewhere")], root).size).toBe(0);
+  expect([
+    ...entriesOfDeletedTests(goPlugins, entries, [goTest("TestA")], join(root, "a")),
+  ]).toEqual([entries[2]]);
+  expect(entriesOfDeletedTests(goPlugins, entries, [goTest("TestElsewhere")], root).size).toBe(0);
 });
 
 it("finds the file above the current folder, but not above the repository", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { checkClusterPlan } from "../../../src/subjects/go/cluster/select-cluster.ts";
+import { checkClusterPlan } from "../../../src/subjects/go-servers/select-cluster.ts";
 
 const system = {
   ...{ servers: 3, electionMs: 100, recoveryMs: 3000, hasStaleReads: false },

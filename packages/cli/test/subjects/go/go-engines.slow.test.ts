@@ -9,6 +9,7 @@ import { has } from "../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { runLimitMs } from "../../../../engine/src/run/runner.ts";
 import { describeStopPosition } from "../../../../go/src/verdict/stopped.ts";
+import { testKinds } from "../../../src/subjects/go-kinds/test-kinds.ts";
 import { logsIn, newDirectory, runLines, until } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
@@ -97,8 +98,14 @@ describe.runIf(has("go"))("the engines of --go", () => {
   });
 
   it("says where a busy loop is when it stops a run on WebAssembly", async () => {
-    const tests = await compileTests({ directory, tags: undefined, engine: "wasm" });
+    const tests = await compileTests({
+      kinds: testKinds,
+      directory,
+      tags: undefined,
+      engine: "wasm",
+    });
     const runner = new GoRunner({
+      kinds: testKinds,
       tests,
       directory,
       tags: undefined,

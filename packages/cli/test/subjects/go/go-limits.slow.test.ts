@@ -1,4 +1,5 @@
 // Tests Go tests that reach a limit, or leave odd things behind.
+
 import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { compileTests, GoRunner } from "@raft-stress/go";
@@ -6,6 +7,7 @@ import { execa } from "execa";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { BaseRunner } from "../../../../engine/src/run/base-runner.ts";
+import { testKinds } from "../../../src/subjects/go-kinds/test-kinds.ts";
 import { bin, environment, logsIn, newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
@@ -163,8 +165,14 @@ describe.runIf(has("linux", "go"))("--go", () => {
   describe.runIf(has("cc"))("with -r", () => {
     it("takes a run that uses up its CPU time for a hang, and keeps the detector", async () => {
       const request = { directory: folder, tags: undefined };
-      const tests = await compileTests({ ...request, race: true });
-      const runner = new GoRunner({ ...request, tests, workers: 1, timeoutMs: 600_000 });
+      const tests = await compileTests({ kinds: testKinds, ...request, race: true });
+      const runner = new GoRunner({
+        kinds: testKinds,
+        ...request,
+        tests,
+        workers: 1,
+        timeoutMs: 600_000,
+      });
       const { run: runOnEngine } = BaseRunner.prototype;
       const engineRuns = vi.spyOn(BaseRunner.prototype, "run");
       onTestFinished(() => {

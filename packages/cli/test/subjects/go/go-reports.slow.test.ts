@@ -1,9 +1,11 @@
 // What the runtime of a native Go program reports, through a real one.
+
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { compileTests, GoRunner } from "@raft-stress/go";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { testKinds } from "../../../src/subjects/go-kinds/test-kinds.ts";
 import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 
@@ -21,8 +23,15 @@ describe.runIf(has("linux", "go"))("a native Go program", () => {
     });
 
   beforeAll(async () => {
-    const tests = await compileTests({ directory, tags });
-    runner = new GoRunner({ tests, directory, tags, workers: 4, timeoutMs: 600_000 });
+    const tests = await compileTests({ kinds: testKinds, directory, tags });
+    runner = new GoRunner({
+      kinds: testKinds,
+      tests,
+      directory,
+      tags,
+      workers: 4,
+      timeoutMs: 600_000,
+    });
   });
   afterAll(() => runner?.close());
 

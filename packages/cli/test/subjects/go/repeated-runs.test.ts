@@ -1,6 +1,8 @@
 // The runs that repeat or replace a simulated Go run, on made-up results.
+
 import type { Job } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
+import { labKind } from "../../../../go/src/lab/kind.ts";
 import type { RunResult } from "../../../src/results/run-result.ts";
 import { inTurn, type Turn } from "../../../src/running/turns.ts";
 import { Collisions } from "../../../src/subjects/go/collisions.ts";
@@ -100,6 +102,7 @@ describe("a failure beside runs that nobody asked for", () => {
         realTime: { has: () => false, takeFacts: () => [] },
         detectorRuns: new DetectorRuns({} as RealTimeTests, () => ""),
         orders: { session: { options: {}, request: {} }, tests: () => [] },
+        kinds: [],
         pending: [],
       } as unknown as VirtualExecutorDependencies);
       let [active, runsAlone] = [0, 0];
@@ -129,7 +132,7 @@ describe("a run with the race of the course's tester", () => {
   const past = async (results: (tries: number) => RunResult) => {
     const seeds: string[] = [];
     const run = async ({ seed }: Job) => judged(results(seeds.push(seed)));
-    const { result } = await runPastTesterRace(job, run);
+    const { result } = await runPastTesterRace(job, labKind, run);
     expect(new Set(seeds).size).toBe(seeds.length);
     return result;
   };

@@ -1,4 +1,5 @@
 // Records the run of a log, for `logs`.
+
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { userVariables } from "@raft-stress/engine/run/variables";
@@ -9,13 +10,19 @@ import type { Recorder } from "../../../running/subject.ts";
 import { UserError } from "../../../terminal/exit-codes.ts";
 import { hashesOf } from "../../process/sources.ts";
 import { openGo, sourcesOfModule } from "../go-suite.ts";
+import type { Plugins } from "../plugin.ts";
 import { type GoRuns, type GoSuite, repeater } from "../record-timeline.ts";
 import { findAgain, foundEarlier } from "./find-again.ts";
 import { KeptReplays } from "./kept-replays.ts";
 import { RecordedRun } from "./recorded-run.ts";
 
 /** The package is compiled only if a recording is needed. */
-export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSignal): Recorder {
+export function recorder(
+  plugins: Plugins,
+  header: LogHeader,
+  given: OpenRequest,
+  signal: AbortSignal,
+): Recorder {
   const go = given.options.go!;
   const { test, iteration, seed, traceHash, outputHash, cause } = header;
   const job = { test, iteration, seed };
@@ -26,7 +33,7 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
   let opening: Promise<{ goRuns: GoRuns; run: RecordedRun; kept: KeptReplays }> | undefined;
 
   async function openSuite() {
-    suite = await openGo(opened, go);
+    suite = await openGo(plugins, opened, go);
     const { goRuns } = suite;
     if (goRuns === undefined)
       throw new UserError(

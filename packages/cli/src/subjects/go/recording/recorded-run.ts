@@ -4,6 +4,7 @@ import {
   type GoJob,
   type GoRun,
   passesThrough,
+  type TestKind,
   whyNotCompiled,
 } from "@raft-stress/go";
 import type { Checkpoint } from "@raft-stress/results";
@@ -48,7 +49,9 @@ const changedRun: NoCode = {
 export class RecordedRun {
   readonly isPlainTest: boolean;
   readonly #original: OriginalRun;
-  readonly #isLab: boolean;
+  readonly #kind: TestKind;
+  /** Whether the usual binary records the code, as that of a lab does. */
+  readonly #hasOwnHooks: boolean;
   readonly #needsNumbering: boolean;
   /** An outline saves a replay, but may make the race detector find another race. */
   readonly #tracesOutline: boolean;
@@ -59,18 +62,19 @@ export class RecordedRun {
   /** A log does not say whether its run was on the fast machine. */
   #machine: Pick<GoJob, "machine"> | undefined;
 
-  constructor({ runner, tests }: GoRuns, original: OriginalRun) {
+  constructor({ runner }: GoRuns, original: OriginalRun) {
     this.#original = original;
-    this.#needsNumbering = runner.kindOf(original.test).numbersEventsLater === true;
-    this.#isLab = tests.isLab && !this.#needsNumbering;
-    this.isPlainTest = !this.#isLab && !this.#needsNumbering;
+    this.#kind = runner.kindOf(original.test);
+    this.#needsNumbering = this.#kind.numbersEventsLater === true;
+    this.isPlainTest = !this.#kind.hasServers;
+    this.#hasOwnHooks = !this.isPlainTest && !this.#needsNumbering;
     this.#tracesOutline = this.isPlainTest && !runner.hasRaceDetector;
     if (original.isChangedByHooks) this.#hooks = { noCode: changedRun };
   }
 
   /** Builds the hooks and tries them. Returns undefined if the run's code can be recorded. */
   async whyNoCode(): Promise<NoCode | undefined> {
-    if (this.#isLab) return undefined;
+    if (this.#hasOwnHooks) return undefined;
     if (this.#hooks === undefined) await this.#tryHooks(() => this.#trace(true));
     return this.#hooks!.noCode;
   }
@@ -128,13 +132,13 @@ export class RecordedRun {
   /** The caller must compare the trace hash and the output hash with the original's. */
   async record(scope: Scope): Promise<GoRun> {
     const { hasCodeHooks } = this.#original;
-    if (this.#isLab) {
+    if (this.#hasOwnHooks) {
       const run = await this.#repeat(labRecording(scope));
       return (await this.#asOriginal(run)) ?? run;
     }
     if (this.#needsNumbering && scope.isOutline) {
       const run = await this.#trace(hasCodeHooks);
-      const timeline = timelineOf(run);
+      const timeline = timelineOf(this.#kind, run);
       const service = scope.operations ? run.service : undefined;
       return { ...run, timeline: timeline && { ...timeline, service } };
     }
@@ -192,7 +196,7 @@ export class RecordedRun {
     const traced = this.#needsNumbering ? await this.#trace(codeHooks) : undefined;
     const job = { ...recording(scope), numbering: traced?.numbering };
     const run = await this.#repeat({ ...job, ...(await this.jobWith(codeHooks)) });
-    return { ...run, timeline: timelineOf(run) };
+    return { ...run, timeline: timelineOf(this.#kind, run) };
   }
 
   #trace(codeHooks: boolean): Promise<Repetition> {

@@ -1,5 +1,5 @@
 import type { ScheduleKind, Variation } from "@raft-stress/engine/run/variation";
-import { formatPlan, type Step } from "@raft-stress/plans";
+import { formatPlan, type Language, type Step } from "@raft-stress/plans";
 import type { Trials } from "./trials.ts";
 
 export type Steps = readonly Step[];
@@ -8,6 +8,7 @@ export type Steps = readonly Step[];
  * A plan and a failing seed. The seed may have last failed before the plan's most recent change.
  */
 export interface PlanCandidate {
+  readonly language: Language;
   readonly steps: Steps;
   readonly seed: string;
   /** The kind of schedule to use for all runs, if the failure needs a specific one. */

@@ -1,7 +1,6 @@
 // Shortens a long plan in few runs, regardless of its failure rate. A race may fail with only one
 // seed in ten even in its shortest plan, so a single failure is enough to accept a smaller plan.
-import { isValidPlan, languageOf } from "@raft-stress/go/plans";
-import { asExecuted, withMergedWaits, withoutEarlyEpisodes } from "@raft-stress/plans";
+import { asExecuted, isValid, withMergedWaits, withoutEarlyEpisodes } from "@raft-stress/plans";
 import { leaveOut } from "../../../running/leave-out.ts";
 import { seedLike } from "../branch-runs.ts";
 import { type PlanCandidate, readableSteps, type Steps, withEarlyStop } from "./candidate.ts";
@@ -26,7 +25,7 @@ export async function truncateAtFailure(
 }
 
 export async function cutPlan(trials: Trials, initial: PlanCandidate): Promise<PlanCandidate> {
-  const language = languageOf(initial.steps);
+  const { language } = initial;
   const meaningOf = ([verb]: Steps[number]) => language.definitions[verb]!;
   let best = initial;
   let improvedAt = trials.counted;
@@ -37,7 +36,7 @@ export async function cutPlan(trials: Trials, initial: PlanCandidate): Promise<P
   const tryPlan = async (fewer: Steps, tries: number) => {
     const smaller = { ...best, steps: withMergedWaits(language, fewer) };
     if (isOver() || smaller.steps.length >= best.steps.length) return false;
-    if (!isValidPlan(smaller.steps)) return false;
+    if (!isValid(language, smaller.steps)) return false;
     trials.stage = `shrinking the plan, ${best.steps.length} steps remain`;
     // A race may depend on the kind of schedule.
     const seeds = [best.seed, ...trials.newSeeds(tries - 1).map((it) => seedLike(it, best.seed))];

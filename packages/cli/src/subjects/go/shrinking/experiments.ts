@@ -1,4 +1,4 @@
-import type { Variation } from "@raft-stress/go";
+import type { TestKind, Variation } from "@raft-stress/go";
 import type { Job } from "@raft-stress/results";
 import type { ControlRun } from "../../../results/cause-count.ts";
 import type { RunResult } from "../../../results/run-result.ts";
@@ -27,6 +27,7 @@ export interface Experiments extends TestedPackage {
   /** Equal for two commands only if their runs use the same code and options. */
   readonly identity: string;
   readonly runTrial: RunTrial;
+  kindOf(test: string): TestKind;
   /** Returns undefined for a test without plans. */
   planOf(job: Job): string | undefined;
   /** See `TestOrders`. */

@@ -123,7 +123,9 @@ async function searchAll(
   if (ofOrder) return { finding: ofOrder };
   const plan = experiments.planOf(job);
   if (plan !== undefined)
-    return shrinkPlan(trials, plan, (failedRun) => findLines(trials, experiments, failedRun));
+    return shrinkPlan(trials, experiments.kindOf(job.test).planLanguage!, plan, (failedRun) =>
+      findLines(trials, experiments, failedRun),
+    );
   // A lab's runs are long, and most of its failures need no preemption at all.
   const bisectsFirst = !experiments.isLab || failure?.stalls !== undefined;
   const own = bisectsFirst ? await bisectOwnDelays(trials, failure?.stalls) : undefined;

@@ -2,8 +2,7 @@
 // whether a fix works.
 
 import type { ScheduleKind } from "@raft-stress/engine/run/variation";
-import { isValidPlan, languageOf, parsePlan } from "@raft-stress/go/plans";
-import { asExecuted, formatPlan } from "@raft-stress/plans";
+import { asExecuted, formatPlan, isValid, type Language, parseSteps } from "@raft-stress/plans";
 import { shrinkSteps } from "../../../running/shrink-steps.ts";
 import {
   type PlanCandidate,
@@ -37,15 +36,13 @@ export interface SearchResult {
 
 export async function shrinkPlan(
   trials: Trials,
+  language: Language,
   plan: string,
   findLines: FindLines,
 ): Promise<SearchResult> {
-  const first = parsePlan(plan);
-  const fullPlan = { steps: first, seed: trials.job.seed };
-  const smallest = await (languageOf(first).isCostly ? shrinkCostly : shrinkCheap)(
-    trials,
-    fullPlan,
-  );
+  const first = parseSteps(language, plan);
+  const fullPlan = { language, steps: first, seed: trials.job.seed };
+  const smallest = await (language.isCostly ? shrinkCostly : shrinkCheap)(trials, fullPlan);
   const isUnfinished = trials.isSearchOver;
   const finalRate = await rateOf(trials, smallest, proofRuns, variationOf(smallest));
   const sizeOf = ({ length }: Steps) => ({ steps: length, stepsBefore: first.length });
@@ -108,7 +105,7 @@ async function withoutSpareSteps(trials: Trials, plan: PlanCandidate, accept: Ac
   let best = plan;
   for (let index = plan.steps.length - 1; index > 0 && !trials.isSearchOver; index--) {
     const smaller = { ...best, steps: best.steps.toSpliced(index, 1) };
-    if (!isValidPlan(smaller.steps)) continue;
+    if (!isValid(plan.language, smaller.steps)) continue;
     const sameSeed = await failsOnce(trials, 1)(smaller);
     if (sameSeed === undefined) continue;
     const seed = await accept(smaller);
@@ -130,6 +127,7 @@ async function withSlowLines(trials: Trials, original: PlanCandidate, findLines:
   if (found === undefined || found.steps.length <= readableSteps) return found;
   const { replay, rate } = found.finding;
   const slow = {
+    language: original.language,
     steps: original.steps,
     seed: replay.seeds[0]!,
     slowLines: replay.variation.slowLines!,
@@ -220,7 +218,7 @@ async function shrinkPass(
   initial: PlanCandidate,
   accept: AcceptPlan,
 ): Promise<PlanCandidate> {
-  const language = languageOf(initial.steps);
+  const { language } = initial;
   let best = initial;
   let improvedAt = trials.counted;
   const { maxRunsWithoutProgress = Number.POSITIVE_INFINITY } = language;

@@ -1,10 +1,12 @@
 // Tests the experiment on the order of maps and the cases of selects, with real Go tests.
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { compileTests, GoRunner, type Variation } from "@raft-stress/go";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
 import { engines, sample } from "../../../../../../scripts/test-parameters.mjs";
+import { testKinds } from "../../../../src/subjects/go-kinds/test-kinds.ts";
 import { newDirectory } from "../../../support/command.ts";
 import { unhurried } from "../../../support/flaky.ts";
 import { execute } from "../../../support/in-process.ts";
@@ -65,11 +67,18 @@ describe.runIf(has("linux", "go")).each(engines)("on the engine %s", (engine) =>
 
   it("a listed run stays the same, and a fixed order obeys the rules of Go", async () => {
     const tests = await compileTests({
+      kinds: testKinds,
       directory,
       tags: undefined,
       engine: engine as "native" | "wasm",
     });
-    const runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 600_000 });
+    const runner = new GoRunner({
+      kinds: testKinds,
+      tests,
+      directory,
+      workers: 1,
+      timeoutMs: 600_000,
+    });
     onTestFinished(() => runner.close());
     const outputFile = join(newDirectory(), "output");
     const run = (test: string, variation: Variation) =>

@@ -1,8 +1,11 @@
 // go-plans.slow.test.ts shrinks the plans of real labs. Here the runs are made up, so that a
 // failure is as rare as the test needs it.
+
 import type { Variation } from "@raft-stress/engine/run/variation";
+import { labLanguage } from "@raft-stress/plans";
 import { hashString32 } from "@raft-stress/results";
 import { expect, it } from "vitest";
+import { clusterLanguage } from "../../../../../go/src/servers/steps.ts";
 import { Budget } from "../../../../src/running/budget.ts";
 import { shrinkPlan } from "../../../../src/subjects/go/shrinking/shrink-plan.ts";
 import { noRuns, Trials } from "../../../../src/subjects/go/shrinking/trials.ts";
@@ -33,7 +36,7 @@ async function rareFailure(plan: string) {
 it("a plan that fails with one seed gets slow lines, and then shrinks", async () => {
   const trials = await rareFailure(plan);
   const rate = { ...noRuns, failed: 20, runs: 20 };
-  const { finding, refine } = await shrinkPlan(trials, plan, async (run) => ({
+  const { finding, refine } = await shrinkPlan(trials, labLanguage, plan, async (run) => ({
     type: "slowLines",
     replay: { seeds: [run.seed], variation: { plan: run.variation.plan, slowLines } },
     lines: [],
@@ -51,7 +54,7 @@ it("a plan that fails with one seed gets slow lines, and then shrinks", async ()
 it("gives up on a plan for real servers when nothing improves", async () => {
   const long = `cluster:3 ${waits.replaceAll("crash", "kill")}`;
   const trials = await rareFailure(long);
-  const { finding } = await shrinkPlan(trials, long, () => expect.unreachable());
+  const { finding } = await shrinkPlan(trials, clusterLanguage, long, () => expect.unreachable());
   expect(finding).toMatchObject({ type: "plan", size: { steps: 29 }, isUnfinished: false });
   // Trying every smaller plan would take more than 500 runs.
   expect(trials.runs).toBeLessThan(200);
@@ -81,7 +84,7 @@ it("shortens the plan of a race in real servers, beginning with its later steps"
     },
   });
   await trials.begin();
-  const { finding } = await shrinkPlan(trials, long, () => expect.unreachable());
+  const { finding } = await shrinkPlan(trials, clusterLanguage, long, () => expect.unreachable());
   expect(tried[1]).toEqual({ plan: reached, skipsFinalChecks: true });
   expect(finding.type === "plan" && finding.size.steps).toBeLessThanOrEqual(10);
   expect(tried.at(-1)).not.toHaveProperty("skipsFinalChecks");

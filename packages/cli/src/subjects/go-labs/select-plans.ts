@@ -1,40 +1,23 @@
 // Selects the tests of part X that a lab supports, and says why the others are skipped.
-import type { CompiledTests } from "@raft-stress/go";
-import { type PlanSupport, parsePlan, planTestsIn } from "@raft-stress/go/plans";
-import { BadPlan, labStepDefinitions, scenarioOf } from "@raft-stress/plans";
-import type { QualificationKind } from "@raft-stress/results/facts";
-import type { TestInfo } from "../../../jobs/select.ts";
-import type { OpenRequest } from "../../../running/request.ts";
-import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
-import type { ClusterRuns } from "../cluster/cluster-runs.ts";
+import { parsePlan, plainKind } from "@raft-stress/go";
+import { labKind, type PlanSupport } from "@raft-stress/go/lab";
+import { BadPlan, type Language, labStepDefinitions, scenarioOf } from "@raft-stress/plans";
+import type { TestInfo } from "../../jobs/select.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import type { ListedPackage } from "../go/plugin.ts";
 
-interface Package {
-  readonly directory: string;
-  select(names: readonly string[]): readonly TestInfo[];
-  notify(line: string, kind: QualificationKind): void;
-  announce(line: string): void;
-}
-
-/**
- * Selects tests from `names`, which the package declares, and from the added tests that run plans.
- * Throws UserError.
- */
-export async function selectWithPlans(
-  opened: OpenRequest,
-  { directory, select, notify, announce }: Package,
-  names: readonly string[],
-  { plans }: CompiledTests,
-  cluster: ClusterRuns | undefined,
-): Promise<readonly TestInfo[]> {
-  const selected = select([...names, ...planTestsIn(directory)]);
+/** Throws UserError. */
+export function runnableTests(
+  { opened, runner, notify }: ListedPackage,
+  selected: readonly TestInfo[],
+  plans: PlanSupport,
+): readonly TestInfo[] {
+  // If the tests of another kind are selected, --plan is theirs.
+  if (selected.some(({ name }) => ![plainKind, labKind].includes(runner.kindOf(name))))
+    return selected;
   const { plan } = opened.options;
-  if (cluster !== undefined && selected.some(({ name }) => cluster.has(name))) {
-    if (!opened.isQuestion) return cluster.runnableTests(selected, plan, notify, announce);
-    // A question gives no verdict, so what is checked and skipped does not concern it.
-    const ignore = () => {};
-    return cluster.runnableTests(selected, plan, ignore, ignore);
-  }
-  if (plan !== undefined) checkPlan(plan, selected, plans);
+  const languages = runner.kinds.flatMap(({ planLanguage }) => planLanguage ?? []);
+  if (plan !== undefined) checkPlan(languages, plan, selected, plans);
   const isPossible = ({ isBeyond, name }: TestInfo) =>
     !isBeyond ||
     (plans.tests.includes(name) &&
@@ -60,14 +43,19 @@ function skipMessage(plans: PlanSupport, tests: readonly TestInfo[]): string | u
   return `part X has no ${missing.join(" or ")}, because ${why}${names && `; skipped: ${names}`}`;
 }
 
-function checkPlan(plan: string, tests: readonly TestInfo[], { lacks }: PlanSupport): void {
+function checkPlan(
+  languages: readonly Language[],
+  plan: string,
+  tests: readonly TestInfo[],
+  { lacks }: PlanSupport,
+): void {
   if (!tests.some(({ isBeyond }) => isBeyond))
     throw new UserError(
       "--plan needs a part X test or a cluster test, such as TestRandomWeather2X or " +
         "TestClusterWeather",
     );
   try {
-    const steps = parsePlan(plan);
+    const steps = parsePlan(languages, plan);
     if (steps[0]![0] !== "servers") throw new BadPlan("for a lab it must begin with servers:N");
     for (const [verb] of steps) {
       const { needs } = labStepDefinitions[verb]!;

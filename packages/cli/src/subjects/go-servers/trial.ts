@@ -1,5 +1,6 @@
 // Before any fault, a run without faults shows whether the user's file and servers work at all.
-import type { GoRun, GoRunner } from "@raft-stress/go";
+
+import type { GoRunner } from "@raft-stress/go";
 import { type ClusterFile, isTrialPlan, type System, trialPlanWith } from "@raft-stress/go/cluster";
 import {
   busyLoopIn,
@@ -18,10 +19,11 @@ import {
 } from "@raft-stress/go/cluster-verdict";
 import { formatSeconds, type RunFailure, shownPath } from "@raft-stress/results";
 import type { QualificationKind } from "@raft-stress/results/facts";
-import { variationOf } from "../../../options/table.ts";
-import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
-import type { TrialFailures } from "../trial-failures.ts";
-import { outputOf, type VirtualRuns } from "../virtual-runs.ts";
+import { variationOf } from "../../options/table.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import type { TrialFailures } from "../go/trial-failures.ts";
+import { outputOf, type VirtualRuns } from "../go/virtual-runs.ts";
+import type { ServerRun } from "./server-run.ts";
 import type { SaveTrial } from "./trial-log.ts";
 
 /** The result of the fault-free trial. */
@@ -120,7 +122,7 @@ function setUpError({ file, save }: TrialContext, attempt: TrialRun): UserError 
 const votersHint =
   "that is expected only if some servers are no voters, or a write needs more than a majority";
 
-function trialOf(run: GoRun, output: string, warnings: readonly TrialWarning[]): ClusterTrial {
+function trialOf(run: ServerRun, output: string, warnings: readonly TrialWarning[]): ClusterTrial {
   const record = run.cluster!;
   const waits = record.end === undefined ? [] : waitsIn(record, output);
   const usualWaits = new Set(waits.map(({ place }) => place));
@@ -141,7 +143,7 @@ const crashEnds = ["exit", "recovered"];
 const repeatedCheckEnds = ["write", "read", "majority", "behind", "states"];
 
 /** Reports whether a failed trial did something to servers that had worked until then. */
-function hasFailedAfterFault({ cluster }: GoRun): boolean {
+function hasFailedAfterFault({ cluster }: ServerRun): boolean {
   const { end, interventions, silentServers, recoveredMs = Infinity } = cluster!;
   const last = interventions.at(-1);
   if (last === undefined) return false;
@@ -153,7 +155,7 @@ function hasFailedAfterFault({ cluster }: GoRun): boolean {
 }
 
 /** Reports whether a run ended while a server had no link to any other. */
-function isIsolated({ cluster }: GoRun, id: number): boolean {
+function isIsolated({ cluster }: ServerRun, id: number): boolean {
   const { faults, system } = cluster!;
   const cuts = faults.filter(
     ({ server, fault, peer, toMs }) =>
@@ -177,8 +179,9 @@ export async function runTrial(
   const judged = await (isTrialPlan(plan)
     ? runs.runOnce(job, options)
     : runs.runWithRetryIfOverloaded(job, options));
-  refuseRealTime(file, judged.run);
-  return { ...judged, variation };
+  const run: ServerRun = judged.run;
+  refuseRealTime(file, run);
+  return { ...judged, run, variation };
 }
 
 /** Executes a trial run, any failure of which is counted. */
@@ -186,14 +189,14 @@ export async function runCounted(
   context: TrialContext,
   plan: string,
   seed?: string,
-): Promise<GoRun> {
+): Promise<ServerRun> {
   const judged = await runTrial(context, plan, seed);
   context.failures.add(judged, judged.variation);
   return judged.run;
 }
 
 /** Throws UserError if the run needs real time, in which faults cannot be injected. */
-export function refuseRealTime({ path }: ClusterFile, { whyRealTime }: GoRun): void {
+export function refuseRealTime({ path }: ClusterFile, { whyRealTime }: ServerRun): void {
   if (whyRealTime === undefined) return;
   const why = `faults need the virtual clock, but the cluster ${whyRealTime}`;
   throw new UserError(
@@ -202,7 +205,7 @@ export function refuseRealTime({ path }: ClusterFile, { whyRealTime }: GoRun): v
   );
 }
 
-function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: GoRun): string {
+function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: ServerRun): string {
   const { id, cause, reason, headline = cause, sites = [] } = failure;
   if (isTestFileError(failure))
     return [
@@ -285,14 +288,14 @@ function problemOf(end: string | undefined): string {
 }
 
 /** A trial has no plan, but some of its checks isolate servers. */
-function interventionLines(failure: RunFailure, { cluster }: GoRun): readonly string[] {
+function interventionLines(failure: RunFailure, { cluster }: ServerRun): readonly string[] {
   const last = cluster?.interventions.findLast(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
   return last ? [`  at ${formatSeconds(last.atMs)}, the trial had ${last.text}`] : [];
 }
 
 const linesPerServer = 8;
 
-function lastLines({ cluster }: GoRun): readonly string[] {
+function lastLines({ cluster }: ServerRun): readonly string[] {
   const servers = [...new Set(cluster?.lines.map(({ server }) => server))].sort();
   const lines = servers.flatMap((id) =>
     cluster!.lines.filter(({ server }) => server === id).slice(-linesPerServer),

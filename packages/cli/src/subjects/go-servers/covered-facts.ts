@@ -1,4 +1,3 @@
-import type { GoRun } from "@raft-stress/go";
 import {
   type BinaryFacts,
   type OwnRaftFacts,
@@ -9,7 +8,8 @@ import {
 } from "@raft-stress/go/cluster-verdict";
 import { invariantKeys, invariants } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
-import { requiredStepsFact } from "../../../results/required-facts.ts";
+import { requiredStepsFact } from "../../results/required-facts.ts";
+import type { ServerRun } from "./server-run.ts";
 
 /**
  * Returns what a passing run has covered, the checks that were off, and the limits that hold for
@@ -22,7 +22,7 @@ export function coveredFacts(
     cluster,
     ownRaft,
     replicas,
-  }: Pick<GoRun, "covered" | "ownRaft" | "hooks" | "cluster" | "replicas">,
+  }: Pick<ServerRun, "covered" | "ownRaft" | "hooks" | "cluster" | "replicas">,
   binaries: readonly (BinaryFacts & OwnRaftFacts)[],
   checksInvariants: boolean,
 ): readonly CommandFact[] {
@@ -77,7 +77,7 @@ export function coveredFacts(
   ];
 }
 
-function valueFacts(record: NonNullable<GoRun["cluster"]>): readonly CommandFact[] {
+function valueFacts(record: NonNullable<ServerRun["cluster"]>): readonly CommandFact[] {
   const facts = Object.entries(writtenBytes(record)).map(
     ([of, bytes]): CommandFact => ({ kind: "written", of, bytes }),
   );
@@ -90,7 +90,7 @@ function valueFacts(record: NonNullable<GoRun["cluster"]>): readonly CommandFact
 /** Says why a run, passing or not, has not checked some of the `announced` invariants. */
 export function missedInvariantFacts(
   announced: readonly (keyof typeof invariants)[],
-  { checkCounts = [], ownRaft }: Pick<GoRun, "checkCounts" | "ownRaft">,
+  { checkCounts = [], ownRaft }: Pick<ServerRun, "checkCounts" | "ownRaft">,
 ): readonly CommandFact[] {
   const hasChecks = ownRaft?.isRead && checkCounts.length > 0;
   return announced
@@ -107,7 +107,7 @@ export function missedInvariantFacts(
 
 /** `primaryVerbs` are the faults that the test targets; undefined means all, as with --plan. */
 export function faultFacts(
-  { faultCounts = {} }: Pick<GoRun, "faultCounts">,
+  { faultCounts = {} }: Pick<ServerRun, "faultCounts">,
   primaryVerbs: readonly string[] | undefined,
 ): readonly CommandFact[] {
   const facts = Object.entries(faultCounts).map(

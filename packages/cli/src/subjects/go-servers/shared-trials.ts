@@ -1,8 +1,8 @@
 // `replay DIR` opens a package once for each log. One trial run serves all with the same settings.
 
 import type { Facts } from "@raft-stress/results/facts";
-import { settingsOf } from "../../../options/scopes.ts";
-import type { OpenRequest } from "../../../running/request.ts";
+import { settingsOf } from "../../options/scopes.ts";
+import type { OpenRequest } from "../../running/request.ts";
 import { chosenWorkloads } from "./select-cluster.ts";
 import type { ClusterTrial } from "./trial.ts";
 

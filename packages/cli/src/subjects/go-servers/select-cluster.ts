@@ -1,4 +1,6 @@
 // Selects the tests of real servers that the user's file supports, and reports what is skipped.
+
+import { parsePlan } from "@raft-stress/go";
 import {
   type ClusterFile,
   clusterFileIn,
@@ -8,41 +10,15 @@ import {
   type System,
   workloadsIn,
 } from "@raft-stress/go/cluster";
-import { parsePlan } from "@raft-stress/go/plans";
-import { BadPlan } from "@raft-stress/plans";
+import { BadPlan, labLanguage } from "@raft-stress/plans";
 import { shownPath } from "@raft-stress/results";
-import type { TestInfo } from "../../../jobs/select.ts";
-import type { Options } from "../../../options/table.ts";
-import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
-import { namedTest } from "../../process/target.ts";
+import type { TestInfo } from "../../jobs/select.ts";
+import type { Options } from "../../options/table.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 
 const supportedLibraries = "the hooks in hashicorp/raft or etcd-io/raft";
-
-/** Returns the fault injection tests that raft-stress adds to the package in a directory. */
-export function clusterTests(directory: string): readonly TestInfo[] {
-  return (clusterFileIn(directory)?.tests ?? []).map((name) => ({
-    ...namedTest("go", name),
-    title: clusterScenarios[name]!.title,
-    ...(clusterScenarios[name]!.isOptIn && { onlyWhenNamed: true, isBeyond: true }),
-  }));
-}
-
-/** Reports that fault injection needs the native engine. Throws UserError if no test is left. */
-export function skipClusterTests(
-  directory: string,
-  why: string,
-  selected: () => readonly TestInfo[],
-  omit: (line: string) => void,
-): void {
-  const file = clusterFileIn(directory);
-  if (file === undefined) return;
-  const isClusterTest = selected().map(({ name }) => file.tests.includes(name));
-  const line =
-    `the fault injection tests for ${shownPath(file.path)} were skipped, because the native ` +
-    `engine cannot be used: ${why}`;
-  if (!isClusterTest.includes(false)) throw new UserError(line, exitCodes.notLoaded);
-  if (isClusterTest.includes(true)) omit(`${line}; -skip TestCluster runs only the others`);
-}
+/** The plan of a lab is read too, because it is not misspelt. */
+const languages = [labLanguage, clusterLanguage];
 
 /** Returns the selected tests that the system supports. Throws UserError if there are none. */
 export function runnableClusterTests(
@@ -87,16 +63,16 @@ export function runnableClusterTests(
 }
 
 /** Rejects a misspelt --plan before the servers are compiled, which can take minutes. */
-export function checkPlanText(plan: string, directory: string): void {
-  if (clusterFileIn(directory) !== undefined && !isTrialPlan(plan))
-    withPlanErrors(() => parsePlan(plan));
+export function checkPlanText({ plan }: Options, directory: string): void {
+  if (plan !== undefined && clusterFileIn(directory) !== undefined && !isTrialPlan(plan))
+    withPlanErrors(() => parsePlan(languages, plan));
 }
 
 /** Throws UserError unless the system supports the steps of --plan. */
 export function checkClusterPlan(plan: string, system: System): void {
   const { servers, methods, actions, workloads = [] } = system;
   withPlanErrors(() => {
-    const steps = parsePlan(plan);
+    const steps = parsePlan(languages, plan);
     if (steps[0]!.join(":") !== `cluster:${servers}`)
       throw new BadPlan(`for these servers it must begin with cluster:${servers}`);
     for (const [verb, name = ""] of steps) {
@@ -125,7 +101,7 @@ export function checkClusterPlan(plan: string, system: System): void {
 
 /** Returns the workloads that the options name; undefined for all. */
 export function chosenWorkloads({ plan, workloads }: Pick<Options, "plan" | "workloads">) {
-  if (plan !== undefined) return workloadsIn(withPlanErrors(() => parsePlan(plan)));
+  if (plan !== undefined) return workloadsIn(withPlanErrors(() => parsePlan(languages, plan)));
   return workloads === "none" ? [] : workloads?.split(",");
 }
 

@@ -1,9 +1,9 @@
 // Saves the log of a failed trial run that is not counted, before the command has a session.
-import { commandForLog, replayCommandFor } from "../../../options/invocation.ts";
-import { formatLogHeader, type LogOrigin } from "../../../results/log-file.ts";
-import { directoryNameFor, LogStore } from "../../../results/log-store.ts";
-import type { RunResult } from "../../../results/run-result.ts";
-import type { OpenRequest } from "../../../running/request.ts";
+import { commandForLog, replayCommandFor } from "../../options/invocation.ts";
+import { formatLogHeader, type LogOrigin } from "../../results/log-file.ts";
+import { directoryNameFor, LogStore } from "../../results/log-store.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import type { OpenRequest } from "../../running/request.ts";
 
 /** Returns the lines that name the log and its commands, each after a line break. */
 export type SaveTrial = (result: RunResult, output: string) => string;

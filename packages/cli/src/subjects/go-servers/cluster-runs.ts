@@ -1,36 +1,56 @@
-import type { GoRun, GoRunner, Variation } from "@raft-stress/go";
+import type { GoRunner, Variation } from "@raft-stress/go";
 import {
   type ClusterFile,
+  clusterFileIn,
   isTrialPlan,
   requiredOfClusterRun,
   requiredVerbsOf,
-  type System,
 } from "@raft-stress/go/cluster";
 import {
   announcedInvariants,
+  otherFailureNote,
   readingLines,
+  type ServerFacts,
+  serversKind,
   stallingBug,
   unusedNameLines,
 } from "@raft-stress/go/cluster-verdict";
-import { invariantKeys } from "@raft-stress/results";
-import type { QualificationKind } from "@raft-stress/results/facts";
-import type { TestInfo } from "../../../jobs/select.ts";
-import { checkedFieldsOf } from "../../../options/settings.ts";
-import type { RunResult } from "../../../results/run-result.ts";
-import type { OpenRequest } from "../../../running/request.ts";
+import { invariantKeys, invariants } from "@raft-stress/results";
+import type { TestInfo } from "../../jobs/select.ts";
+import { checkedFieldsOf } from "../../options/settings.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import type { Explain, OpenedKind, RepeatWith, RunToExplain } from "../go/opened-kind.ts";
+import type { ListedPackage, LoadedKind } from "../go/plugin.ts";
+import { hasNoVerdict, type JudgedRun } from "../go/virtual-runs.ts";
 import { coveredFacts, faultFacts, missedInvariantFacts } from "./covered-facts.ts";
 import { restartWarning } from "./restart-trial.ts";
 import {
   checkClusterPlan,
+  checkPlanText,
   checkWorkloads,
   chosenWorkloads,
   runnableClusterTests,
 } from "./select-cluster.ts";
+import type { ServerRun } from "./server-run.ts";
 import { sharedTrial } from "./shared-trials.ts";
-import { type ClusterTrial, refuseRealTime, runClusterTrial, type TrialContext } from "./trial.ts";
+import { type ClusterTrial, refuseRealTime, runClusterTrial } from "./trial.ts";
+import { trialSaver } from "./trial-log.ts";
+
+export const loadedServers: LoadedKind = {
+  kind: serversKind,
+  checkOptions: checkPlanText,
+  async open(listed) {
+    const file = listed.tests.engine === "native" ? clusterFileIn(listed.directory) : undefined;
+    // Build tags may have excluded the file from the binary.
+    const isBuilt = file?.tests.some((test) => listed.listing.includes(test));
+    return file && isBuilt ? new ClusterRuns(listed, file) : undefined;
+  },
+};
 
 /** State that all runs of real servers share: the fault-free trial. */
-export class ClusterRuns {
+class ClusterRuns implements OpenedKind {
+  readonly builtTests: readonly string[];
+  readonly #listed: ListedPackage;
   readonly #file: ClusterFile;
   readonly #runner: GoRunner;
   readonly #checksInvariants: boolean;
@@ -42,9 +62,13 @@ export class ClusterRuns {
   /** Without it, the runner has not built the servers yet, and another has described them. */
   #hasOwnTrial = false;
 
-  constructor(trials: Omit<TrialContext, "test">, opened: OpenRequest) {
-    const { file, runner } = trials;
+  constructor(listed: ListedPackage, file: ClusterFile) {
+    const { opened, runner, failures } = listed;
     const { options } = opened;
+    const save = trialSaver(opened, listed.go, listed.origin);
+    const trials = { file, runner, failures, save, runs: listed.trialRuns([]) };
+    this.builtTests = file.tests;
+    this.#listed = listed;
     this.#file = file;
     this.#runner = runner;
     this.#names = options.goNames;
@@ -61,7 +85,7 @@ export class ClusterRuns {
       const workloads = trial.system.workloads?.filter((name) => chosen?.includes(name) ?? true);
       const acceptsStall = opened.acceptance?.entries.some((it) => it.knownBug === stallingBug);
       const system = { ...trial.system, workloads: workloads ?? [], acceptsStall: !!acceptsStall };
-      runner.learn({ ...trial, system });
+      runner.learn({ ...trial, system } satisfies Partial<ServerFacts>);
       if (options.plan !== undefined) return trial;
       const warning = await restartWarning({ ...trials, test }, system.servers);
       if (warning === undefined) return trial;
@@ -70,27 +94,22 @@ export class ClusterRuns {
     };
   }
 
-  has(test: string): boolean {
-    return this.#file.tests.includes(test);
+  /** Throws UserError if the cluster does not work. */
+  async prepare(test: string): Promise<void> {
+    if (this.builtTests.includes(test) && !isTrialPlan(this.#listed.opened.options.plan))
+      this.#trial ??= await this.#runTrial(test);
   }
 
-  /** Must be called before a run. Throws UserError if the cluster does not work. */
-  async prepare(test: string): Promise<System> {
-    this.#trial ??= await this.#runTrial(test);
-    return this.#trial.system;
-  }
-
-  /** Returns the selected tests that can run. `plan` is the value of --plan. Throws UserError. */
-  async runnableTests(
-    selected: readonly TestInfo[],
-    plan: string | undefined,
-    notify: (line: string, kind: QualificationKind) => void,
-    advise: (line: string) => void,
-  ) {
-    if (isTrialPlan(plan)) return selected;
-    const system = await this.prepare(selected.find(({ name }) => this.has(name))!.name);
+  async select(selected: readonly TestInfo[]) {
+    const { options, isQuestion } = this.#listed.opened;
+    const { plan } = options;
+    const first = selected.find(({ name }) => this.builtTests.includes(name));
+    if (first === undefined || isTrialPlan(plan)) return selected;
+    await this.prepare(first.name);
+    // A question gives no verdict, so what is checked and skipped does not concern it.
+    const { notify, announce: advise } = isQuestion ? { notify() {}, announce() {} } : this.#listed;
     const { binaries } = this.#runner;
-    const { stateReading, warnings } = this.#trial!;
+    const { system, stateReading, warnings } = this.#trial!;
     if (this.#hasOwnTrial)
       for (const line of unusedNameLines(binaries, this.#names)) notify(line, "noEffect");
     if (this.#hasOwnTrial && this.#checksInvariants)
@@ -110,7 +129,7 @@ export class ClusterRuns {
    * Adds warnings, and the coverage of a passing run. The verdict stays the same. Throws UserError
    * if the run needs real time.
    */
-  withFindings(result: RunResult, run: GoRun, variation: Variation): RunResult {
+  withFindings(result: RunResult, run: ServerRun, variation: Variation): RunResult {
     const { plan = "" } = variation;
     const [record, { failure }] = [run.cluster, result];
     if (record === undefined) return result;
@@ -165,4 +184,28 @@ export class ClusterRuns {
       };
     return { ...result, facts };
   }
+
+  async explain(failed: RunToExplain, inner: Explain) {
+    const { verdict } = failed;
+    const run: ServerRun = failed.run;
+    if (run.cluster === undefined) return inner(failed);
+    // The checks have already described what each goroutine is waiting for.
+    if (verdict.failure?.kind === "failed" || verdict.failure?.kind === "violation") return verdict;
+    // The trace is only for report.html: the explainer of labs would take it for their messages.
+    return inner({ ...failed, run: { ...run, entries: [] } });
+  }
+
+  violationNotes({ run, result }: JudgedRun, repeat: RepeatWith) {
+    const { cluster }: ServerRun = run;
+    return cluster && otherChecks(cluster.end?.kind, result.failure!.notes ?? [], repeat);
+  }
+}
+
+/** A run stops at its first violation. Adds the failures that occur if it continues. */
+async function otherChecks(end: string | undefined, notes: readonly string[], repeat: RepeatWith) {
+  const skippedInvariants = Object.values(invariants).map(({ name }) => name);
+  const rest = end === "decided" && (await repeat({ skippedInvariants, isTrial: true }));
+  const failure = rest && !hasNoVerdict(rest) && rest.result.failure;
+  if (!failure) return notes;
+  return [...new Set([...notes, ...[failure, ...(failure.further ?? [])].map(otherFailureNote)])];
 }

@@ -1,9 +1,22 @@
 import { longLogTest } from "@raft-stress/go/cluster";
 import { countOf, type Facts } from "@raft-stress/results/facts";
-import { isPackagePath } from "../../../options/go-paths.ts";
-import { runCommand } from "../../../options/invocation.ts";
-import { variationOf } from "../../../options/table.ts";
-import type { FinishedCommand, Suggestion } from "../../../running/subject.ts";
+import { runCommand } from "../../options/invocation.ts";
+import { variationOf } from "../../options/table.ts";
+import type { FinishedCommand, Suggestion } from "../../running/subject.ts";
+import { furtherPackages } from "../go/suggestion.ts";
+
+const optInClusterTests = ["Liveness", "IOErrors", "Damage", "ClockJumps", "LongLog"].map(
+  (name) => `TestCluster${name}`,
+);
+
+export function suggestOptInTests({ options, request, tests }: FinishedCommand) {
+  const own = tests.filter(({ name, title }) => name.includes("TestCluster") && title !== "");
+  if (own.length === 0 || own.some(({ onlyWhenNamed }) => onlyWhenNamed)) return undefined;
+  return {
+    why: "the opt-in tests of liveness, I/O errors, damaged disks, clock jumps and large states",
+    command: runCommand([...furtherPackages(request), ...optInClusterTests], options),
+  };
+}
 
 /** The keys of the `covered` facts that show a server loading a snapshot. */
 const restoreEvents = ["restores", "snapshotsInstalled"];
@@ -18,11 +31,10 @@ export function suggestLongLog(
   if (covered.length === 0 || restores > 0) return undefined;
   if (options.plan !== undefined || tests.some(({ name }) => name.endsWith(longLogTest)))
     return undefined;
-  const packages = request.patterns.filter((word) => isPackagePath(word, request.directory));
   // -run and -T may fit only the tests that have run.
   const changes = { ...variationOf({}), testArgs: undefined, timeout: undefined, iter: 2 };
   return {
     why: "a long log, because no server was seen to restore a snapshot",
-    command: runCommand([...packages, longLogTest], { ...options, ...changes }),
+    command: runCommand([...furtherPackages(request), longLogTest], { ...options, ...changes }),
   };
 }

@@ -1,9 +1,10 @@
 // Decides whether plans may end with a restart of all servers. A system with stores in memory never
 // promised to survive that, and must still pass the tests that kill no server.
-import type { GoRun } from "@raft-stress/go";
+
 import { trialPlanWith } from "@raft-stress/go/cluster";
 import type { RunFailure } from "@raft-stress/results";
-import { discard, outputOf } from "../virtual-runs.ts";
+import { discard, outputOf } from "../go/virtual-runs.ts";
+import type { ServerRun } from "./server-run.ts";
 import { runCounted, runTrial, type TrialContext } from "./trial.ts";
 
 /** Returns a warning if plans must leave the restart out. Any other failure is counted. */
@@ -34,7 +35,7 @@ async function evidenceOfMemory(context: TrialContext, { id }: RunFailure) {
 }
 
 /** Servers that have forgotten their votes and logs can fail any later check but that for races. */
-function mayFollowFromRestart(failure: RunFailure, { cluster }: GoRun): boolean {
+function mayFollowFromRestart(failure: RunFailure, { cluster }: ServerRun): boolean {
   const { starts = [], recoveredMs = Infinity } = cluster!;
   const restart = starts.find(({ atMs }) => atMs > recoveredMs);
   if (restart === undefined) return false;

@@ -4,14 +4,14 @@ import { join, resolve } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
 import { knownBugsInModule } from "@raft-stress/go/cluster-verdict";
 import { pluralise } from "@raft-stress/results";
-import type { Options } from "../../../options/table.ts";
-import { withKnownBugs } from "../../../results/accepted/add-entries.ts";
-import { writeAccepted } from "../../../results/accepted/edit-file.ts";
+import type { Options } from "../../options/table.ts";
+import { withKnownBugs } from "../../results/accepted/add-entries.ts";
+import { writeAccepted } from "../../results/accepted/edit-file.ts";
 import {
   defaultAcceptedFile,
   findAcceptedFile,
   readAccepted,
-} from "../../../results/accepted/file.ts";
+} from "../../results/accepted/file.ts";
 
 export { knownBugsWith } from "@raft-stress/go/cluster-verdict";
 

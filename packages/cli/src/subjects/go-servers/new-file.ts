@@ -3,8 +3,8 @@ import { dirname, relative, resolve } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
 import { clusterFileIn, packageNameIn } from "@raft-stress/go/cluster";
 import { withSlashes } from "@raft-stress/system/paths";
-import { UserError } from "../../../terminal/exit-codes.ts";
-import { moduleFiles } from "../sources.ts";
+import { UserError } from "../../terminal/exit-codes.ts";
+import { moduleFiles } from "../go/sources.ts";
 
 /** Returns the package of a new file that declares RaftStressCluster. Throws UserError. */
 export function packageForCluster(directory: string): string {

@@ -1,0 +1,4 @@
+import { wasmWorker } from "@raft-stress/go/wasm-worker";
+import { testKinds } from "./test-kinds.ts";
+
+export default wasmWorker(testKinds);

@@ -1,0 +1,28 @@
+import { isLabBuild, planTestsIn } from "@raft-stress/go/lab-detection";
+import { scenarioOf } from "@raft-stress/plans";
+import type { TestInfo } from "../../jobs/select.ts";
+import type { KindPlugin } from "../go/plugin.ts";
+import { namedTest } from "../process/target.ts";
+import { suggestForLab } from "./suggestion.ts";
+
+export const labs: KindPlugin = {
+  addedTests: testsOfPartX,
+  ownsAll: isLabBuild,
+  suggest: (session, inner) =>
+    session.tests.some(({ part }) => part !== "") ? suggestForLab(session) : inner,
+  load: async () => (await import("./open-lab.ts")).loadedLabs,
+};
+
+function testsOfPartX(directory: string): readonly TestInfo[] {
+  return planTestsIn(directory).map((name) => {
+    const [part, aliasPart] = name.endsWith("2X") ? ["2X", "3X"] : ["3X", "2X"];
+    const { title, servers } = scenarioOf(name)!;
+    const names = {
+      ...namedTest("go", name),
+      part,
+      aliasPart,
+      alias: name.slice(0, -2) + aliasPart,
+    };
+    return { ...names, title, servers, onlyWhenNamed: true, isBeyond: true };
+  });
+}

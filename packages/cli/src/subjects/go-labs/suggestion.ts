@@ -1,0 +1,39 @@
+import { resolve } from "node:path";
+import { planTestsIn } from "@raft-stress/go/lab-detection";
+import { isDirectory } from "@raft-stress/system/files";
+import { runCommand } from "../../options/invocation.ts";
+import type { FinishedCommand, Suggestion } from "../../running/subject.ts";
+import { furtherPackages } from "../go/suggestion.ts";
+
+/** A suggestion drops these options, which may exclude its tests or fit only those that ran. */
+const forOtherTests = { testArgs: undefined, timeout: undefined };
+
+/** Suggests part X after one or more whole parts of a lab's own tests. */
+function suggestPartX({ options, request, tests }: FinishedCommand): Suggestion | undefined {
+  const isWhole = request.patterns.every((pattern) => /^[23][A-D]$/i.test(pattern));
+  if (!isWhole || tests.some(({ isBeyond }) => isBeyond)) return undefined;
+  if (!isDirectory(resolve(request.directory, options.go!))) return undefined;
+  const directory = resolve(request.directory, options.go!);
+  const part = planTestsIn(directory)[0]?.slice(-2);
+  if (part === undefined) return undefined;
+  const command = runCommand([part], { ...options, ...forOtherTests });
+  return { why: "faults that the lab's tests never inject", command };
+}
+
+/**
+ * Long stalls cause elections, which fail a correct lab in the tests that never retry a command. So
+ * they are no default, and are suggested only for the tests that expect leaders to change.
+ */
+export function suggestForLab(session: FinishedCommand): Suggestion | undefined {
+  const { options, tests } = session;
+  const { schedules, maxStall } = options;
+  const partX = suggestPartX(session);
+  const patterns = ["Churn", "Figure8", "Unreliable"].filter((word) =>
+    tests.some(({ name, isBeyond }) => !isBeyond && name.includes(word)),
+  );
+  if ((schedules ?? maxStall) || patterns.length === 0) return partX;
+  const stalls = { schedules: "stalls", maxStall: "500ms" };
+  const words = [...furtherPackages(session.request), ...patterns];
+  const command = runCommand(words, { ...options, ...forOtherTests, ...stalls });
+  return { why: "long stalls, as on a busy machine", command, also: partX };
+}

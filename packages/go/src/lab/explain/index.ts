@@ -1,2 +1,0 @@
-export { explainFailure } from "./explain-failure.ts";
-export { explainInThread } from "./in-thread.ts";
