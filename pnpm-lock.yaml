@@ -118,6 +118,12 @@ importers:
       '@raft-stress/go':
         specifier: 2.1.0
         version: link:../go
+      '@raft-stress/go-labs':
+        specifier: 2.1.0
+        version: link:../go-labs
+      '@raft-stress/go-servers':
+        specifier: 2.1.0
+        version: link:../go-servers
       '@raft-stress/harness':
         specifier: 2.1.0
         version: link:../harness
@@ -181,9 +187,60 @@ importers:
       execa:
         specifier: 9.6.1
         version: 9.6.1
+
+  packages/go-labs:
+    devDependencies:
+      '@raft-stress/checks':
+        specifier: 2.1.0
+        version: link:../checks
+      '@raft-stress/engine':
+        specifier: 2.1.0
+        version: link:../engine
+      '@raft-stress/go':
+        specifier: 2.1.0
+        version: link:../go
+      '@raft-stress/plans':
+        specifier: 2.1.0
+        version: link:../plans
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
+      '@raft-stress/timeline':
+        specifier: 2.1.0
+        version: link:../timeline
       piscina:
         specifier: 5.3.2
         version: 5.3.2
+
+  packages/go-servers:
+    devDependencies:
+      '@raft-stress/checks':
+        specifier: 2.1.0
+        version: link:../checks
+      '@raft-stress/engine':
+        specifier: 2.1.0
+        version: link:../engine
+      '@raft-stress/go':
+        specifier: 2.1.0
+        version: link:../go
+      '@raft-stress/plans':
+        specifier: 2.1.0
+        version: link:../plans
+      '@raft-stress/raft':
+        specifier: 2.1.0
+        version: link:../raft
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
+      '@raft-stress/timeline':
+        specifier: 2.1.0
+        version: link:../timeline
 
   packages/harness:
     devDependencies:

@@ -53,7 +53,7 @@ export default defineConfig({
     // A server on the real clock may print after its test has ended, which the runner would report
     // as an error.
     disableConsoleIntercept: true,
-    server: { deps: { external: [/\/packages\/\w+\/dist\//, /\/mutants\/.*\.mjs$/] } },
+    server: { deps: { external: [/\/packages\/[\w-]+\/dist\//, /\/mutants\/.*\.mjs$/] } },
     // Many tests wait for a command or for real time. Projects would inherit this number, whatever
     // the command line says.
     ...(!process.argv.some((word) => word.startsWith("--maxWorkers")) && {

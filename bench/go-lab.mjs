@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { compileTests, GoRunner } from "../packages/go/dist/index.js";
-import { labKind } from "../packages/go/dist/lab/kind.js";
+import { labKind } from "../packages/go-labs/dist/kind.js";
 
 const directory = fileURLToPath(new URL("../examples/go-lab/raft", import.meta.url));
 const outcomes = fileURLToPath(new URL("../packages/go/test/fixtures/outcomes", import.meta.url));

@@ -23,7 +23,7 @@ const knowSubjects = [
 /** The entry points of the Go packages whose values may be imported outside subjects/go. */
 const sharedGoEntries = {
   // The syntax of Go's options is checked before a subject is chosen, and `merge` has no subject.
-  "options/": ["arguments", "lab-names", "names", "variation"],
+  "options/": ["arguments", "names", "variation"],
   "running/conclusion.ts": ["variation"],
   "running/tests-without-end.ts": ["arguments"],
   // Any command may run `go test`, and all processes have the same log limit and variable hashes.

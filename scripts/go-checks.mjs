@@ -2,7 +2,9 @@
 // Checks the Go files of the repository: their format, and with `go vet` the modules that are ours
 // to run. The additions to Go's library compile only with their overlay, which the tests build.
 import { execFileSync, spawnSync } from "node:child_process";
-import { join } from "node:path";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { has } from "./programs.mjs";
 
@@ -18,7 +20,7 @@ const root = fileURLToPath(new URL("..", import.meta.url));
  */
 function expectSilence(command, args, folder, advice) {
   const { status, stdout, stderr } = spawnSync(command, args, {
-    cwd: join(root, folder),
+    cwd: resolve(root, folder),
     encoding: "utf8",
     // The launcher is only for Linux. Without cgo, vet shares the library that tests compile.
     env: { ...process.env, GOOS: "linux", CGO_ENABLED: "0" },
@@ -41,8 +43,7 @@ const goRoot = execFileSync("go", ["env", "GOROOT"], { encoding: "utf8" }).trim(
 expectSilence(join(goRoot, "bin", "gofmt"), ["-l", ...files], ".", "run gofmt -w on");
 // Each program of a package is a module. The other fixtures have faults on purpose.
 const vetted = [
-  ...new Set(files.flatMap((file) => /^packages\/\w+\/\w+(?=\/main\w*\.go$)/.exec(file) ?? [])),
-  "packages/go/runtime/plan",
+  ...new Set(files.flatMap((file) => /^packages\/[\w-]+\/\w+(?=\/main\w*\.go$)/.exec(file) ?? [])),
   "packages/go/test/standard-tests",
   "packages/go/test/fixtures/processes",
   "packages/go/test/fixtures/cluster",
@@ -53,3 +54,9 @@ const vetted = [
   "examples/go-server",
 ];
 for (const folder of vetted) expectSilence("go", ["vet", "./..."], folder, `go vet in ${folder}`);
+// The driver of part X has one file that it shares with the driver of real servers.
+const driver = mkdtempSync(join(tmpdir(), "plan-driver-"));
+for (const owner of ["go", "go-labs"])
+  cpSync(join(root, "packages", owner, "runtime", "plan"), driver, { recursive: true });
+expectSilence("go", ["vet", "./..."], driver, "go vet in packages/go-labs/runtime/plan");
+rmSync(driver, { recursive: true });

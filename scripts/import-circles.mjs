@@ -36,7 +36,7 @@ for (const [from, to, isType] of all.filter(([name]) => name.startsWith(cli))) {
   process.exitCode = 1;
 }
 
-const folderOf = (name) => /^packages\/\w+\/src\/[^/]+\//.exec(name)?.[0] ?? name;
+const folderOf = (name) => /^packages\/[\w-]+\/src\/[^/]+\//.exec(name)?.[0] ?? name;
 // bundles.ts names the types of the modules that it loads from a bundle, whatever their folder.
 const betweenFolders = imports
   .filter(([from]) => from !== "packages/cli/src/bundles.ts")

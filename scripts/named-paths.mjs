@@ -25,7 +25,7 @@ const sourcePath = /(?<![\w./*$}>-])[a-zA-Z.][\w./-]*\.(?:[cm]?tsx?|[cm]js|go)\b
 /** Placeholders such as `a.go`, generated files, and files of the course. */
 const foreignPath = /^\w\.\w+$|(?:^|\/)(?:dist|node_modules)\/|^config\.go$/;
 /** Other pages name users' files too, so only their paths from the root are checked. */
-const developerPage = /^(?:ARCHITECTURE|CONTRIBUTING|packages\/\w+\/README)\.md$/;
+const developerPage = /^(?:ARCHITECTURE|CONTRIBUTING|packages\/[\w-]+\/README)\.md$/;
 const pathFromRoot = /^(?:\.\.?\/)*(?:packages|scripts|examples|bench|mutants|\.ci)\//;
 
 /**

@@ -61,7 +61,7 @@ const report = new CoverageReport({
   name: "Coverage of raft-stress",
   outputDir: "test-results/coverage",
   reports: ["console-summary", "v8", "json-summary"],
-  sourceFilter: (path) => /^packages\/\w+\/src\//.test(path),
+  sourceFilter: (path) => /^packages\/[\w-]+\/src\//.test(path),
   cleanCache: true,
 });
 await report.add(merged.result.map(withSource));

@@ -19,7 +19,7 @@ export default defineConfig({
       "packages/go/test/output/*.test.ts",
       "packages/engine/test/{file-uses,schedule,working-copy}.test.ts",
     ],
-    server: { deps: { external: [/\/packages\/\w+\/dist\//] } },
+    server: { deps: { external: [/\/packages\/[\w-]+\/dist\//] } },
     testTimeout: 60_000,
   },
 });

@@ -64,7 +64,11 @@ const goKinds = "cli/dist/subjects/go-kinds/";
 const goThreads = [
   { bundle: "go-native", main: `${goKinds}native-worker.js`, loader: "go/dist/native-worker" },
   { bundle: "go-wasm", main: `${goKinds}wasm-worker.js`, loader: "go/dist/wasm-worker" },
-  { bundle: "go-explain", main: "go/dist/lab/explain/worker.js", loader: "go/dist/explain-worker" },
+  {
+    bundle: "go-explain",
+    main: "go-labs/dist/explain/worker.js",
+    loader: "go-labs/dist/explain-worker",
+  },
 ];
 
 for (const name of readdirSync(dist)) if (name.includes(".cache")) rmSync(dist + name);

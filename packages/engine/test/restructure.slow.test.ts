@@ -1,4 +1,4 @@
-// packages/go/test/restructure.slow.test.ts compares the runs of real binaries.
+// packages/go-labs/test/restructure.slow.test.ts compares the runs of real binaries.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -69,7 +69,7 @@ type toolchain struct {
 }
 
 func newToolchain(t *testing.T, programs []string) toolchain {
-	files := append(glob("../runtime/server*.go"), programs...)
+	files := append(glob(labRuntime+"server*.go"), programs...)
 	tools := toolchain{directory: goTool("env", "GOTOOLDIR"), exports: exportData(files)}
 	// From Go 1.28 on, `go list -export` otherwise gives only types, which cannot be linked.
 	archives := exportData(files, "TESTGO_EXPORT_ARCHIVE=1")

@@ -77,7 +77,14 @@ func recorderRequest(folders []Folder, exports map[string]string) *RecorderReque
 	return request
 }
 
-// helperSources returns the files of ../runtime that the hooks in a package call.
+const labRuntime = "../../go-labs/runtime/"
+
+// readRuntime returns the matching files of ../runtime and of the runtime of labs.
+func readRuntime(pattern string) []Source {
+	return append(readSources("../runtime/"+pattern), readSources(labRuntime+pattern)...)
+}
+
+// helperSources returns the files of the runtimes that the hooks in a package call.
 func helperSources(name string, changed []ChangedFile) (sources []Source) {
 	helpers := keySet{}
 	for _, file := range changed {
@@ -92,7 +99,7 @@ func helperSources(name string, changed []ChangedFile) (sources []Source) {
 		helpers["notes"] = true
 	}
 	for _, helper := range helpers.sorted() {
-		for _, source := range readSources("../runtime/" + helper + "*.go") {
+		for _, source := range readRuntime(helper + "*.go") {
 			source.Text = strings.Replace(source.Text, "package PACKAGE", "package "+name, 1)
 			sources = append(sources, source)
 		}

@@ -29,7 +29,7 @@ func checkTypes(t *testing.T, folders []Folder, changed []ChangedFile, exports m
 	c.standard = compiled.ForCompiler(c.positions, "gc", open)
 	c.sources = map[string][]Source{
 		observerPath:                 readSources("../runtime/rafts/own/*.go"),
-		"test/labrpc/" + planPackage: readSources("../runtime/plan/*.go"),
+		"test/labrpc/" + planPackage: readRuntime("plan/*.go"),
 	}
 	for _, folder := range folders {
 		c.sources[folder.ImportPath] = sourcesWithHooks(folder, changed)

@@ -4,18 +4,23 @@ import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const hooksProgram = fileURLToPath(new URL("../hooks", import.meta.url));
-export const runtimeDirectory = new URL("../runtime/", import.meta.url);
+/** The Go sources that all kinds of tests share. */
+export const sharedRuntime = new URL("../runtime/", import.meta.url);
 
 /**
- * Returns the files of a helper in `runtime/`, such as codec.go and codec_read.go, by name without
+ * Returns the files of a helper in `directory`, such as codec.go and codec_read.go, by name without
  * `.go`. If `isHidden`, the race detector ignores their functions.
  */
-export function helperFiles(helper: string, isHidden = false): readonly [string, string][] {
-  return readdirSync(runtimeDirectory)
+export function helperFiles(
+  helper: string,
+  isHidden = false,
+  directory = sharedRuntime,
+): readonly [string, string][] {
+  return readdirSync(directory)
     .filter((name) => name.startsWith(helper))
     .toSorted()
     .map((name) => {
-      const text = readFileSync(new URL(name, runtimeDirectory), "utf8");
+      const text = readFileSync(new URL(name, directory), "utf8");
       return [
         basename(name, ".go"),
         withRenamedImports(isHidden ? hiddenFromDetector(text) : text),

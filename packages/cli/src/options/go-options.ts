@@ -5,8 +5,8 @@ import {
   parseTimeOfDay,
   scheduleKinds,
 } from "@raft-stress/engine/run/variation";
-import { isNameList, paperNames } from "@raft-stress/go/lab-names";
 import { stateNames } from "@raft-stress/go/names";
+import { isNameList, paperNames } from "@raft-stress/go-labs/names";
 import { parseDuration } from "./durations.ts";
 import { choice, option, text, toggle, wholeNumber } from "./spec.ts";
 

@@ -25,6 +25,11 @@ COPY packages/go/README.md packages/go/
 COPY packages/go/dist packages/go/dist
 COPY packages/go/hooks packages/go/hooks
 COPY packages/go/runtime packages/go/runtime
+COPY packages/go-labs/README.md packages/go-labs/
+COPY packages/go-labs/dist packages/go-labs/dist
+COPY packages/go-labs/runtime packages/go-labs/runtime
+COPY packages/go-servers/README.md packages/go-servers/
+COPY packages/go-servers/runtime packages/go-servers/runtime
 COPY packages/checks/README.md packages/checks/
 COPY packages/harness/README.md packages/harness/
 COPY packages/results/README.md packages/results/

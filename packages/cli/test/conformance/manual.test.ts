@@ -6,9 +6,18 @@ import { findPage } from "../../src/terminal/manual.ts";
 import { docs, tutorials } from "../support/manual.ts";
 import { fileOf } from "../support/rafts.ts";
 
-const packages = ["checks", "cli", "engine", "go", "harness", "raft", "results", "timeline"].map(
-  (name) => `packages/${name}`,
-);
+const packages = [
+  "checks",
+  "cli",
+  "engine",
+  "go",
+  "go-labs",
+  "go-servers",
+  "harness",
+  "raft",
+  "results",
+  "timeline",
+].map((name) => `packages/${name}`);
 const readmes = [".", "examples", ...packages];
 const pages = [
   ...docs,

@@ -4,7 +4,7 @@ import { type GoRun, plainKind } from "@raft-stress/go";
 import type { Proof, RunFailure } from "@raft-stress/results";
 import { Facts } from "@raft-stress/results/facts";
 import { describe, expect, it } from "vitest";
-import { labKind } from "../../../go/src/lab/kind.ts";
+import { labKind } from "../../../go-labs/src/kind.ts";
 import { having } from "../../../results/test/findings.ts";
 import type { ClosingOptions } from "../../src/reports/closing-options.ts";
 import { longRunLimit, longRunLines } from "../../src/reports/long-runs.ts";

@@ -2,13 +2,13 @@ import { beyondTests, kvTests, paperTests } from "@raft-stress/harness";
 import { scenarios } from "@raft-stress/plans";
 import type { RequiredCount } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
-import type { EventCoverage } from "../../../go/src/servers/coverage.ts";
+import type { EventCoverage } from "../../../go-servers/src/coverage.ts";
 import {
   eventsOfClusterTests,
   requiredOfClusterRun,
   requiredVerbsOf,
-} from "../../../go/src/servers/requirements.ts";
-import { clusterScenarios } from "../../../go/src/servers/scenarios.ts";
+} from "../../../go-servers/src/requirements.ts";
+import { clusterScenarios } from "../../../go-servers/src/scenarios.ts";
 import { withSkippedFaultTests } from "../../src/results/fault-tests.ts";
 import { qualificationsOf } from "../../src/results/qualifications/list.ts";
 import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";

@@ -1,5 +1,5 @@
 import { labLanguage } from "@raft-stress/plans";
-import { clusterLanguage } from "../../../go/src/servers/steps.ts";
+import { clusterLanguage } from "../../../go-servers/src/steps.ts";
 
 /** Returns the verbs of a plan's language that the log of its run does not show as executed. */
 export function verbsNotExecuted(plan: string, log: string): readonly string[] {

@@ -51,6 +51,8 @@ export interface PackageFacts extends AssertionFacts, RecorderFacts, OwnRaftFact
 export interface TestKind<Known = PackageFacts> {
   /** The names of the tests that this kind adds to the package in a directory. */
   addedTests(directory: string): readonly string[];
+  /** The directory of its own Go sources, on which the run of a seed depends. */
+  readonly runtime?: URL;
   /** Extends or replaces the instrumentation of a build, or returns `inner` unchanged. */
   instrument(build: Build, inner: Instrumentation): Instrumentation;
   /** Whether a build gets the observer of state after all kinds; undefined if it is not its own. */

@@ -2,7 +2,7 @@
 const packages = [
   ...["labrpc", "labgob", "porcupine", "linearizability", "raftapi", "shardcfg", "models"],
   ...["models1", "kvtest1", "tester1", "tester1/demux", "tester1/sockrpc", "cmu440/rpc"],
-  // The overlay adds this one; see lab/plans/sources.ts.
+  // The overlay adds this one; see go-labs/src/plans/sources.ts.
   "raftStressPlan",
 ];
 /**

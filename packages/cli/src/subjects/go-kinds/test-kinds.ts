@@ -1,5 +1,5 @@
 import type { TestKind } from "@raft-stress/go";
-import { serversKind } from "@raft-stress/go/cluster-kind";
-import { labKind } from "@raft-stress/go/lab-kind";
+import { labKind } from "@raft-stress/go-labs/kind";
+import { serversKind } from "@raft-stress/go-servers/kind";
 
 export const testKinds: readonly TestKind[] = [labKind, serversKind];

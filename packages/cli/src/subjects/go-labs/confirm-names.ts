@@ -1,7 +1,7 @@
 // Confirms what was inferred about the fields of a lab's messages, before any other run.
 import { rmSync } from "node:fs";
 import type { GoJob, GoRun } from "@raft-stress/go";
-import { confirmed, type LabFindings, layoutOf, type Recognition } from "@raft-stress/go/lab";
+import { confirmed, type LabFindings, layoutOf, type Recognition } from "@raft-stress/go-labs";
 import type { ListedPackage } from "../go/plugin.ts";
 
 /** Runs some tests, if there are inferences. Returns what is confirmed, and the failed jobs. */

@@ -1,5 +1,5 @@
 import type { GoRun } from "@raft-stress/go";
-import { gapLine, relevantGaps, uncheckedWith, weakenedBy } from "@raft-stress/go/lab";
+import { gapLine, relevantGaps, uncheckedWith, weakenedBy } from "@raft-stress/go-labs";
 import type { CommandFact } from "@raft-stress/results/facts";
 
 /** Says which invariants a run has not checked, and why. */

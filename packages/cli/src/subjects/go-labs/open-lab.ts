@@ -11,7 +11,7 @@ import {
   recognise,
   relevantGaps,
   withAdvice,
-} from "@raft-stress/go/lab";
+} from "@raft-stress/go-labs";
 import { variationOf } from "../../options/table.ts";
 import type { OpenedKind } from "../go/opened-kind.ts";
 import { type ListedPackage, type LoadedKind, usesOption } from "../go/plugin.ts";

@@ -1,4 +1,4 @@
-import { isLabBuild, planTestsIn } from "@raft-stress/go/lab-detection";
+import { isLabBuild, planTestsIn } from "@raft-stress/go-labs/detection";
 import { scenarioOf } from "@raft-stress/plans";
 import type { TestInfo } from "../../jobs/select.ts";
 import type { KindPlugin } from "../go/plugin.ts";

@@ -1,6 +1,6 @@
 // Selects the tests of part X that a lab supports, and says why the others are skipped.
 import { parsePlan, plainKind } from "@raft-stress/go";
-import { labKind, type PlanSupport } from "@raft-stress/go/lab";
+import { labKind, type PlanSupport } from "@raft-stress/go-labs";
 import { BadPlan, type Language, labStepDefinitions, scenarioOf } from "@raft-stress/plans";
 import type { TestInfo } from "../../jobs/select.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { planTestsIn } from "@raft-stress/go/lab-detection";
+import { planTestsIn } from "@raft-stress/go-labs/detection";
 import { isDirectory } from "@raft-stress/system/files";
 import { runCommand } from "../../options/invocation.ts";
 import type { FinishedCommand, Suggestion } from "../../running/subject.ts";

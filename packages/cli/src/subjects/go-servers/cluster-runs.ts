@@ -1,12 +1,5 @@
 import type { GoRunner, Variation } from "@raft-stress/go";
 import {
-  type ClusterFile,
-  clusterFileIn,
-  isTrialPlan,
-  requiredOfClusterRun,
-  requiredVerbsOf,
-} from "@raft-stress/go/cluster";
-import {
   announcedInvariants,
   otherFailureNote,
   readingLines,
@@ -14,7 +7,14 @@ import {
   serversKind,
   stallingBug,
   unusedNameLines,
-} from "@raft-stress/go/cluster-verdict";
+} from "@raft-stress/go-servers";
+import {
+  type ClusterFile,
+  clusterFileIn,
+  isTrialPlan,
+  requiredOfClusterRun,
+  requiredVerbsOf,
+} from "@raft-stress/go-servers/catalogue";
 import { invariantKeys, invariants } from "@raft-stress/results";
 import type { TestInfo } from "../../jobs/select.ts";
 import { checkedFieldsOf } from "../../options/settings.ts";

@@ -1,11 +1,11 @@
+import type { OwnRaftFacts } from "@raft-stress/go/raft";
 import {
   type BinaryFacts,
-  type OwnRaftFacts,
   shownLine,
   whyNoReading,
   workloadCounts,
   writtenBytes,
-} from "@raft-stress/go/cluster-verdict";
+} from "@raft-stress/go-servers";
 import { invariantKeys, invariants } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { requiredStepsFact } from "../../results/required-facts.ts";

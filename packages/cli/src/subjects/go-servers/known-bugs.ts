@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
-import { knownBugsInModule } from "@raft-stress/go/cluster-verdict";
+import { knownBugsInModule } from "@raft-stress/go-servers";
 import { pluralise } from "@raft-stress/results";
 import type { Options } from "../../options/table.ts";
 import { withKnownBugs } from "../../results/accepted/add-entries.ts";
@@ -13,7 +13,7 @@ import {
   readAccepted,
 } from "../../results/accepted/file.ts";
 
-export { knownBugsWith } from "@raft-stress/go/cluster-verdict";
+export { knownBugsWith } from "@raft-stress/go-servers";
 
 /** Accepts the known bugs of the module's Raft library. Throws UserError. */
 export function acceptKnownBugs(

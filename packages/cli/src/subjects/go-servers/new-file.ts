@@ -1,7 +1,7 @@
 // What `init --go` finds out about the user's module.
 import { dirname, relative, resolve } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
-import { clusterFileIn, packageNameIn } from "@raft-stress/go/cluster";
+import { clusterFileIn, packageNameIn } from "@raft-stress/go-servers/catalogue";
 import { withSlashes } from "@raft-stress/system/paths";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { moduleFiles } from "../go/sources.ts";

@@ -1,4 +1,4 @@
-import { clusterFileIn, clusterScenarios } from "@raft-stress/go/cluster";
+import { clusterFileIn, clusterScenarios } from "@raft-stress/go-servers/catalogue";
 import { shownPath } from "@raft-stress/results";
 import type { TestInfo } from "../../jobs/select.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";

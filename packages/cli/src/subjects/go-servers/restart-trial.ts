@@ -1,7 +1,7 @@
 // Decides whether plans may end with a restart of all servers. A system with stores in memory never
 // promised to survive that, and must still pass the tests that kill no server.
 
-import { trialPlanWith } from "@raft-stress/go/cluster";
+import { trialPlanWith } from "@raft-stress/go-servers/catalogue";
 import type { RunFailure } from "@raft-stress/results";
 import { discard, outputOf } from "../go/virtual-runs.ts";
 import type { ServerRun } from "./server-run.ts";

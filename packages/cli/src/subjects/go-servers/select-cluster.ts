@@ -9,7 +9,7 @@ import {
   isTrialPlan,
   type System,
   workloadsIn,
-} from "@raft-stress/go/cluster";
+} from "@raft-stress/go-servers/catalogue";
 import { BadPlan, labLanguage } from "@raft-stress/plans";
 import { shownPath } from "@raft-stress/results";
 import type { TestInfo } from "../../jobs/select.ts";

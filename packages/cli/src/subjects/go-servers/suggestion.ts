@@ -1,4 +1,4 @@
-import { longLogTest } from "@raft-stress/go/cluster";
+import { longLogTest } from "@raft-stress/go-servers/catalogue";
 import { countOf, type Facts } from "@raft-stress/results/facts";
 import { runCommand } from "../../options/invocation.ts";
 import { variationOf } from "../../options/table.ts";

@@ -1,7 +1,7 @@
 // Before any fault, a run without faults shows whether the user's file and servers work at all.
 
 import type { GoRunner } from "@raft-stress/go";
-import { type ClusterFile, isTrialPlan, type System, trialPlanWith } from "@raft-stress/go/cluster";
+import type { StateReading } from "@raft-stress/go/raft";
 import {
   busyLoopIn,
   choiceText,
@@ -12,11 +12,16 @@ import {
   layoutIn,
   type Routine,
   routineOf,
-  type StateReading,
   shownLine,
   testFileError,
   waitsIn,
-} from "@raft-stress/go/cluster-verdict";
+} from "@raft-stress/go-servers";
+import {
+  type ClusterFile,
+  isTrialPlan,
+  type System,
+  trialPlanWith,
+} from "@raft-stress/go-servers/catalogue";
 import { formatSeconds, type RunFailure, shownPath } from "@raft-stress/results";
 import type { QualificationKind } from "@raft-stress/results/facts";
 import { variationOf } from "../../options/table.ts";

@@ -1,7 +1,7 @@
 import { causeOf, differences, messageOf } from "@raft-stress/results";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { patternOf, shownLine } from "../../../../go/src/servers/log-lines.ts";
+import { patternOf, shownLine } from "../../../../go-servers/src/log-lines.ts";
 import { ImplementationError } from "../../../../harness/src/sim/errors.ts";
 import { CallSite } from "../../../../harness/src/user-tests/errors.ts";
 

@@ -1,4 +1,4 @@
-// Raft's invariants in real servers. go/test/libraries.test.ts has the rules.
+// Raft's invariants in real servers. go-servers/test/libraries.test.ts has the rules.
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";

@@ -2,7 +2,7 @@
 
 import type { Job } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
-import { labKind } from "../../../../go/src/lab/kind.ts";
+import { labKind } from "../../../../go-labs/src/kind.ts";
 import type { RunResult } from "../../../src/results/run-result.ts";
 import { inTurn, type Turn } from "../../../src/running/turns.ts";
 import { Collisions } from "../../../src/subjects/go/collisions.ts";

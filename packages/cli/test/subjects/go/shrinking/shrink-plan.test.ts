@@ -5,7 +5,7 @@ import type { Variation } from "@raft-stress/engine/run/variation";
 import { labLanguage } from "@raft-stress/plans";
 import { hashString32 } from "@raft-stress/results";
 import { expect, it } from "vitest";
-import { clusterLanguage } from "../../../../../go/src/servers/steps.ts";
+import { clusterLanguage } from "../../../../../go-servers/src/steps.ts";
 import { Budget } from "../../../../src/running/budget.ts";
 import { shrinkPlan } from "../../../../src/subjects/go/shrinking/shrink-plan.ts";
 import { noRuns, Trials } from "../../../../src/subjects/go/shrinking/trials.ts";

@@ -1,0 +1,10 @@
+export { explainInThread } from "./explain/in-thread.ts";
+export type { LabFindings } from "./findings.ts";
+export { gapLine, gapsInHooks, relevantGaps, uncheckedWith, weakenedBy } from "./gaps.ts";
+export { type LabFacts, noLab } from "./instrumentation.ts";
+export { labKind } from "./kind.ts";
+export { type PlanSupport, planTestsIn } from "./plans/tests.ts";
+export { inferenceLine, withAdvice } from "./recognition/advice.ts";
+export { confirmed } from "./recognition/confirm.ts";
+export { layoutOf } from "./recognition/layout.ts";
+export { type Recognition, recognise } from "./recognition/recognise.ts";
