@@ -9,11 +9,12 @@ import {
   stopCheckers,
 } from "@raft-stress/go/diagnose";
 import { categorize } from "@raft-stress/go/explain";
-import type { PlanRun, ReadRequest } from "@raft-stress/go/kind";
 import {
   checkCountsWith,
   compareNoted,
   ObservedState,
+  type PlanRun,
+  type ReadRequest,
   ReplicaNotes,
   withPlan,
 } from "@raft-stress/go/kind";
