@@ -28,7 +28,7 @@ const (
 )
 
 // The names of the paper come first, then others that labs use. The host reads this table in
-// src/lab/recognition/usual.ts, to know which messages need a layout.
+// src/recognition/usual.ts, to know which messages need a layout.
 var raftStressFieldNames = [raftStressMeanings][]string{
 	raftStressTerm: {
 		"term", "currentterm", "currterm", "leaderterm", "candidateterm", "followerterm",
@@ -221,7 +221,7 @@ func raftStressInt32(v reflect.Value) int32 {
 	return int32(v.Uint())
 }
 
-// sent reports a request. src/lab/messages.ts reads the numbers in this order.
+// sent reports a request. src/messages.ts reads the numbers in this order.
 func (s *raftStressShape) sent(id, end, kind int32, v reflect.Value) {
 	n := &raftStressNumbers
 	hasSnapshot := kind == raftStressAppendEntries &&

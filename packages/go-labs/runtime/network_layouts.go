@@ -1,5 +1,5 @@
 // Reads the messages whose fields are nested or have unusual names. The host says where they are;
-// see src/lab/recognition/layout.ts.
+// see src/recognition/layout.ts.
 
 package PACKAGE
 

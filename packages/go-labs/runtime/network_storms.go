@@ -1,4 +1,4 @@
-// Lets the host find a request that is repeated without end; see src/raft/storms.ts.
+// Lets the host find a request that is repeated without end; see src/checks/storms.ts.
 
 package PACKAGE
 

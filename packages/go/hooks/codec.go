@@ -1,4 +1,4 @@
-// The hooks of ../runtime/codec.go.
+// The hooks of runtime/codec.go.
 
 package main
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Handler is a method that labrpc can call. src/lab/recognition/handlers.ts has the same types.
+// Handler is a method that labrpc can call. go-labs/src/recognition/handlers.ts has the same types.
 type Handler struct {
 	Method  string  `json:"method"`
 	Request Message `json:"request"`
@@ -34,7 +34,7 @@ type MessageField struct {
 	Entry      []MessageField    `json:"entry,omitempty"`
 }
 
-// The limit on nested structs, as in ../runtime/network_layouts.go.
+// The limit on nested structs, as in runtime/network_layouts.go.
 const maxDepth = 4
 
 // handlersOf returns the RPCs of a type that has GetState, or nil if it is not a Raft.

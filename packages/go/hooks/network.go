@@ -1,4 +1,4 @@
-// The hooks of ../runtime/network.go, for the labs' package labrpc.
+// The hooks of runtime/network.go, for the labs' package labrpc.
 
 package main
 

@@ -19,7 +19,7 @@ var trifle = regexp.MustCompile(
 // placeNotes labels goroutines with their servers, and notes what explains a failure.
 func placeNotes(p *Package) {
 	if p.isNetwork() {
-		// The network needs no hooks here, because ../runtime/network.go makes its notes.
+		// The network needs no hooks here, because runtime/network.go makes its notes.
 		return
 	}
 	raft := raftTypes(p)

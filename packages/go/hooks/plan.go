@@ -1,4 +1,4 @@
-// The hooks of ../runtime/plan, which runs the tests of part X.
+// The hooks of go-labs/runtime/plan, which runs the tests of part X.
 
 package main
 
@@ -26,7 +26,7 @@ type lab struct {
 	result, disk, msg types.Type
 }
 
-// PlanSupport says which plans a Raft can take; ../src/lab/plans/tests.ts has the same type.
+// PlanSupport says which plans a Raft can take; go-labs/src/plans/tests.ts has the same type.
 type PlanSupport struct {
 	Tests   []string          `json:"tests"`
 	Lacks   map[string]string `json:"lacks"`

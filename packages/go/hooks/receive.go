@@ -1,4 +1,4 @@
-// The hooks of ../runtime/server.go at which an ApplyMsg is sent or received.
+// The hooks of runtime/server.go at which an ApplyMsg is sent or received.
 
 package main
 

@@ -1,4 +1,4 @@
-// The hooks of ../runtime/server.go. They rely on the names that the testers of MIT's 6.5840 and
+// The hooks of runtime/server.go. They rely on the names that the testers of MIT's 6.5840 and
 // CMU's 15-440 use.
 
 package main

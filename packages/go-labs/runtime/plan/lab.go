@@ -1,7 +1,7 @@
 // Package raftStressPlan runs a plan of part X on the Raft of a lab. The steps are defined in
 // packages/plans/src/lab/steps.ts.
 //
-// The package knows no type of the lab. ../../hooks/plan.go writes a Lab for each edition, and puts
+// The package knows no type of the lab. go/hooks/plan.go writes a Lab for each edition, and puts
 // calls of Carry, Saving and Gate into the lab's sources. They do nothing in the course's tests.
 package raftStressPlan
 

@@ -25,7 +25,7 @@ type effects map[string]syscall.RaftStressEffect
 
 const writes, syncs = syscall.RaftStressWrites, syscall.RaftStressSyncs
 
-// faults corresponds to the table in ../../src/servers/fault-steps.ts.
+// faults corresponds to the table in ../../src/fault-steps.ts.
 var faults = []fault{
 	immediate("isolate", func(c *cluster, st step) { c.isolate(st.set(0)) }),
 	immediate("split", func(c *cluster, st step) { c.split(strings.Split(st.values[0], "/")) }),

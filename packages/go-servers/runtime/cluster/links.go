@@ -87,7 +87,7 @@ func (c *cluster) throttle(from, to, kilobytesPerSecond int) {
 	c.markLink(from, to, "throttled", kilobytesPerSecond > 0)
 }
 
-// messageTypes is in the order of ../rafts/common/reports.go, which begins at 1.
+// messageTypes is in the order of rafts/common/reports.go, which begins at 1.
 var messageTypes = [syscall.RaftStressMessageTypes]string{
 	"", "RequestVote", "PreVote", "AppendEntries", "Heartbeat", "InstallSnapshot",
 	"RequestVoteReply", "PreVoteReply", "AppendEntriesReply", "HeartbeatReply",

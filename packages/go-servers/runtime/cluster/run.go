@@ -192,7 +192,7 @@ func (c *cluster) blameFile() {
 	}
 }
 
-// tell sends a report to the host; see ../../src/servers/record.ts.
+// tell sends a report to the host; see ../../src/record.ts.
 func (c *cluster) tell(kind string, values ...any) {
 	list, _ := json.Marshal(append([]any{"cluster", kind}, values...))
 	c.report.send(string(list))

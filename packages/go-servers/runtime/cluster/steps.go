@@ -1,6 +1,6 @@
 //go:build go1.23
 
-// The steps of a plan; ../../src/servers/steps.ts has their words. The host has checked their text.
+// The steps of a plan; ../../src/steps.ts has their words. The host has checked their text.
 // A step that cannot be taken, such as the pause of a server that is down, does nothing.
 
 package raftStressCluster

@@ -10,7 +10,7 @@ import (
 	_ "unsafe"
 )
 
-// The values of RAFT_STRESS_HASTY while the host shrinks a plan; see ../../src/servers/kind.ts.
+// The values of RAFT_STRESS_HASTY while the host shrinks a plan; see ../../src/kind.ts.
 const (
 	// The host only asks whether a known livelock begins.
 	stopsLivelocks = "1"

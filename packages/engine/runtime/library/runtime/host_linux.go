@@ -10,7 +10,7 @@ var raftStressViolated bool
 // RaftStressIsViolated tells instrumented code to panic, which shows where it is.
 func RaftStressIsViolated() bool { return raftStressViolated }
 
-// RaftStressReport sends a list in JSON; src/lab/raft-reports.ts reads it.
+// RaftStressReport sends a list in JSON; go-labs/src/raft-reports.ts reads it.
 func RaftStressReport(text string) {
 	raftStressCountAndSend(raftStressText, unsafe.Pointer(unsafe.StringData(text)), len(text))
 }

@@ -59,7 +59,7 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 }
 
 // raftStressMarkOperation tells the host that the test enters or leaves a method of a clerk. Even
-// runs without notes do so, because it shows where a hang began; see lab/progress.ts.
+// runs without notes do so, because it shows where a hang began; see go-labs/src/progress.ts.
 func raftStressMarkOperation(kind string) {
 	gp := getg().m.curg
 	if !raftStressIsLab() || raftStressOwnNumber() != 0 || raftStressLabelOf(gp) != 0 {

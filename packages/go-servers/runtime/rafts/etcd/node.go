@@ -1,6 +1,6 @@
 //go:build go1.21
 
-// Reports the state and the messages of a node of etcd-io/raft. src/servers/libraries/etcd.ts has
+// Reports the state and the messages of a node of etcd-io/raft. src/libraries/etcd.ts has
 // the calls. The library does no I/O, so everything here is about the node's memory. What the
 // application has persisted shows at the next start.
 

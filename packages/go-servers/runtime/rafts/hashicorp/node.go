@@ -1,6 +1,6 @@
 //go:build go1.21
 
-// Reports the state of a node of hashicorp/raft. src/servers/libraries/hashicorp.ts has the calls.
+// Reports the state of a node of hashicorp/raft. src/libraries/hashicorp.ts has the calls.
 
 package raft
 

@@ -1,6 +1,6 @@
 //go:build go1.21 && linux
 
-// Reports from inside a Raft library; src/servers/libraries/reports.ts reads them. The files of
+// Reports from inside a Raft library; go-servers/src/libraries/reports.ts reads them. The files of
 // this folder are added to the library's own package. The build constraint allows generics even if
 // the library's go.mod names an older version of Go.
 //

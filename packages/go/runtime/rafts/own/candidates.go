@@ -25,7 +25,7 @@ var (
 )
 
 // choose replaces the layout. The choice has a digit for the struct, and then one for each part;
-// see src/raft/observer/candidates.ts. Without it, all digits are 0.
+// see src/own-raft/candidates.ts. Without it, all digits are 0.
 func choose(candidates []nodeCandidate) {
 	choice, _ := syscall.Getenv("RAFT_STRESS_FIELDS")
 	digit := func(position int) int {

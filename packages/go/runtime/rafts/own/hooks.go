@@ -11,7 +11,7 @@ import (
 	"syscall"
 )
 
-// The values of RAFT_STRESS_STATE; see src/servers/kind.ts and src/kind/state.ts.
+// The values of RAFT_STRESS_STATE; see go-servers/src/kind.ts and src/kind/state.ts.
 const (
 	modeTrial     = "1"
 	modeConfirmed = "2"
