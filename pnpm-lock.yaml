@@ -151,6 +151,9 @@ importers:
 
   packages/engine:
     devDependencies:
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
       '@raft-stress/system':
         specifier: 2.1.0
         version: link:../system
@@ -315,6 +318,9 @@ importers:
       '@raft-stress/system':
         specifier: 2.1.0
         version: link:../system
+      '@raft-stress/timeline':
+        specifier: 2.1.0
+        version: link:../timeline
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)

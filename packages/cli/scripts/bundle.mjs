@@ -5,9 +5,10 @@ import { dirname, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { build } from "esbuild";
-import { bundleNames, loadBundle, scriptOf, startCommand } from "../dist/bundles.js";
+import { bundleNames, loadBundle, scriptOf } from "../dist/bundles.js";
 import { describeTests } from "../dist/jobs/describe-tests.js";
 import { configSchema } from "../dist/options/schema.js";
+import { startCommand } from "../dist/start.js";
 import { noticesOf } from "./notices.mjs";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
@@ -139,7 +140,7 @@ const bundles = await Promise.all([
   // export of Node's modules, which takes as long as reading the cached code.
   build({
     ...shared,
-    entryPoints: [`${dist}bundles.js`],
+    entryPoints: [`${dist}start.js`],
     outfile: `${dist}loader.cjs`,
     format: "cjs",
     plugins: [],

@@ -1,6 +1,7 @@
 // The entry of the command's bundle. The processes that run tests share one bundle, because each
 // needs most of its code. Importing one of these modules starts its process's work.
-import type { MainModules } from "./bundles.ts";
+
+import type { MainModules } from "./start.ts";
 
 export const mainModules: MainModules = {
   command: () => import("./entry.ts"),

@@ -1,10 +1,10 @@
 // The program: parses the command line and loads the command that it names.
+import { ownVersion } from "./installation.ts";
 import { Command, Option } from "commander";
 import { commandModules } from "./commands/modules.ts";
 import { type CommandSpec, commands, nameOf } from "./commands/table.ts";
 import { translateGoTestFlags } from "./options/go-test-flags.ts";
 import { longHelp, shortHelp } from "./options/help.ts";
-import { ownVersion } from "./options/invocation.ts";
 import { type CommandKind, judging, scopes } from "./options/scopes.ts";
 import { type OptionSpec, summaryOf } from "./options/spec.ts";
 import { flagsOf, longName, type OptionName, optionNames, optionTable } from "./options/table.ts";

@@ -1,7 +1,9 @@
 // Selects tests by -run and -skip. The names are matched by the user's Go, with the program in
 // packages/engine/matcher, so a package without a selected test need not be compiled.
+import { alternativesOf } from "@raft-stress/results/variation";
+import { withoutFlag } from "@raft-stress/results/variation";
 import { execa } from "execa";
-import { alternativesOf, patternOf, withoutFlag } from "./arguments.ts";
+import { patternOf } from "./arguments.ts";
 import type { GoSettings } from "./build/go-tool.ts";
 import { ownProgram } from "./build/own-programs.ts";
 

@@ -1,3 +1,4 @@
+import type { SimulationIdentity } from "@raft-stress/results";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -7,7 +8,7 @@ import { choiceChanges } from "./build/choices.ts";
 import { loggingChanges, raceLoggingChanges } from "./build/logging.ts";
 import { networkChanges } from "./build/network.ts";
 import { orderChanges } from "./build/orders.ts";
-import type { BuildTarget, SimulationIdentity } from "./build/target.ts";
+import type { BuildTarget } from "./build/target.ts";
 import { libraryChanges } from "./native/library.ts";
 import { wasmChanges } from "./wasm/library.ts";
 

@@ -1,13 +1,11 @@
+import { formatSlowLines } from "../../results/src/variation/slow-lines.ts";
+import { parseSlowLines } from "../../results/src/variation/slow-lines.ts";
+import { phases } from "../../results/src/variation/slow-lines.ts";
+import { withChosenVisit } from "../../results/src/variation/slow-lines.ts";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { testNames } from "../../engine/src/arguments.ts";
 import { scheduleOf } from "../../engine/src/run/schedule.ts";
-import {
-  formatSlowLines,
-  parseSlowLines,
-  phases,
-  withChosenVisit,
-} from "../../engine/src/run/slow-lines.ts";
 import { plainProfile } from "../../go/src/kind/plain.ts";
 import { labProfile } from "../src/schedule.ts";
 

@@ -1,7 +1,7 @@
 // The options, jobs and results of GoRunner. They extend the engine's with fields for the test
 // kinds.
 
-import type { CodeBlock } from "@raft-stress/engine/build/target";
+import type { CodeBlock } from "@raft-stress/results";
 import type { BusyLoop } from "@raft-stress/engine/native/busy-loops";
 import type { EngineJob, EngineOptions, EngineRun } from "@raft-stress/engine/run/runner";
 import type { Scope } from "@raft-stress/timeline";

@@ -3,14 +3,10 @@ export {
   NeedsRealTime,
   whyNotCompiled,
 } from "@raft-stress/engine/build/go-tool";
-export type {
-  CodeBlock,
-  SimulationIdentity,
-} from "@raft-stress/engine/build/target";
 export type { BusyLoop } from "@raft-stress/engine/native/busy-loops";
 export { wholeOutput } from "@raft-stress/engine/run/output";
 export type { BreakPoint } from "@raft-stress/engine/run/runner";
-export type { SwitchedLine, Switches } from "@raft-stress/engine/run/switches";
+export type { Switches } from "@raft-stress/engine/run/switches";
 export type { Variation } from "@raft-stress/engine/run/variation";
 export { parsePlan } from "./any-plan.ts";
 export type { AssertionFacts } from "./assertions/instrumentation.ts";

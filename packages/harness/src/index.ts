@@ -5,7 +5,7 @@ export { type RecorderSetup, TimelineRecorder, type WriteSite } from "./fields/r
 export { ServiceReader } from "./fields/service-reader.ts";
 export { type ProbeEnd, probe } from "./probe.ts";
 export { runIteration, runTest, type ServiceImplementation } from "./run.ts";
-export type { ClockKind, IterationResult, RunSettings } from "./run-types.ts";
+export type { RunSettings } from "./run-types.ts";
 export { type Ambient, installAmbient } from "./sandbox/install.ts";
 export { installForRealClock } from "./sandbox/install-real.ts";
 export { addProjectOf, missingModule, readProjectFiles } from "./sandbox/project-files.ts";
@@ -13,7 +13,7 @@ export { beyondTests } from "./scenarios/beyond/index.ts";
 export { kvTests } from "./scenarios/kv/index.ts";
 export type { KvTest } from "./scenarios/kv/kv-test.ts";
 export { labTests } from "./scenarios/lab/index.ts";
-export type { ClusterSizes, LabTest, OptionalMethod, Part } from "./scenarios/lab/lab-test.ts";
+export type { LabTest, Part } from "./scenarios/lab/lab-test.ts";
 export { serversOf } from "./scenarios/lab/lab-test.ts";
 export { paperTests } from "./scenarios/paper/index.ts";
 export type { Effect } from "./sim/journal.ts";

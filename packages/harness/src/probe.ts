@@ -1,9 +1,11 @@
+import type { OptionalMethod } from "@raft-stress/results";
+import type { ClockKind } from "@raft-stress/results";
 import type { MakeRaft } from "@raft-stress/raft/api";
 import { SimCluster } from "./cluster/cluster.ts";
+import { optionalMethods } from "@raft-stress/results";
 import { recover } from "./cluster/recovery.ts";
 import { checkFirstState, ShapeError } from "./cluster/shape.ts";
-import type { ClockKind } from "./run-types.ts";
-import { isUsable, type OptionalMethod, optionalMethods } from "./scenarios/lab/lab-test.ts";
+import { isUsable } from "./scenarios/lab/lab-test.ts";
 import { HarnessFault, ImplementationError, isOfClass, StuckError } from "./sim/errors.ts";
 import { defaultLimits } from "./sim/limits.ts";
 import { runReal, runVirtual, startStopwatchUs } from "./sim/run-loop.ts";

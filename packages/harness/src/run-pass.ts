@@ -1,3 +1,5 @@
+import type { Goal } from "@raft-stress/results";
+import type { UnreadableMessage } from "@raft-stress/results";
 import { InvariantViolation } from "@raft-stress/checks/invariants";
 import type { KvModule } from "@raft-stress/kv/api";
 import type { MakeRaft } from "@raft-stress/raft/api";
@@ -8,11 +10,10 @@ import type { Schedule } from "./adversary/schedule.ts";
 import { SimCluster } from "./cluster/cluster.ts";
 import { describeFailure, recordFailure } from "./failure-text.ts";
 import { Monitor } from "./monitor/monitor.ts";
-import type { UnreadableMessage } from "./net/message-reader.ts";
 import { unansweredCalls } from "./net/unanswered.ts";
 import type { RunSettings } from "./run-types.ts";
 import { layerNotes } from "./scenarios/kv/layers.ts";
-import { type Goal, Lab, type LabCounts } from "./scenarios/lab/lab.ts";
+import { Lab, type LabCounts } from "./scenarios/lab/lab.ts";
 import { clusterSize, type LabTest } from "./scenarios/lab/lab-test.ts";
 import { slowTimerNotes } from "./scenarios/lab/slow-timers.ts";
 import { HarnessFault, isRunError, type RunError, StuckError, TestFailure } from "./sim/errors.ts";

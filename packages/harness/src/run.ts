@@ -1,3 +1,4 @@
+import type { IterationResult } from "@raft-stress/results";
 import { performance } from "node:perf_hooks";
 import process from "node:process";
 import {
@@ -24,7 +25,7 @@ import type { TraceLevel } from "@raft-stress/timeline/trace";
 import { describeSchedule, drawSchedule } from "./adversary/schedule.ts";
 import { logText } from "./failure-text.ts";
 import { type Pass, type PassOptions, runPass } from "./run-pass.ts";
-import type { IterationResult, RunSettings } from "./run-types.ts";
+import type { RunSettings } from "./run-types.ts";
 import { beyondTests } from "./scenarios/beyond/index.ts";
 import { kvTests } from "./scenarios/kv/index.ts";
 import { labTests } from "./scenarios/lab/index.ts";

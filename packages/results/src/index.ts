@@ -35,6 +35,8 @@ export { FingerprintIndex } from "./identity/fingerprint-index.ts";
 export { MessageIndex } from "./identity/message-index.ts";
 export { SeenCauses } from "./identity/seen-causes.ts";
 export { isSameMessage } from "./migrations/masks.ts";
+export type * from "./run/go-build.ts";
+export * from "./run/simulated-run.ts";
 export { hashString32, mix32 } from "./seeds/hash.ts";
 export { logUniform, RandomStream, scale32 } from "./seeds/random-stream.ts";
 export * from "./seeds/seed.ts";

@@ -38,3 +38,9 @@ export function codeAt(place: string): string | undefined {
   const [, file = "", line] = /^(.*):(\d+)$/.exec(place) ?? [];
   return readLines(file)[Number(line) - 1]?.trim().slice(0, 200);
 }
+
+export interface LeftFile {
+  readonly content: Uint8Array;
+  /** Its permissions, so that a private file stays private when it is saved. */
+  readonly mode: number;
+}

@@ -1,3 +1,4 @@
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -5,7 +6,6 @@ import { isDeepStrictEqual } from "node:util";
 import { pluralise } from "@raft-stress/results";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import { attempt } from "@raft-stress/system/attempt";
-import type { ChosenOptions } from "../options/applicable.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import { withFailuresOf, withKnownBug, withKnownBugs } from "../results/accepted/add-entries.ts";
 import { type EditedEntries, writeAccepted } from "../results/accepted/edit-file.ts";

@@ -1,6 +1,7 @@
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { resolve } from "node:path";
 import { pluralise } from "@raft-stress/results";
-import { type ChosenOptions, forSubject, printNotices } from "../options/applicable.ts";
+import { forSubject, printNotices } from "../options/applicable.ts";
 import { shQuote } from "../options/shell.ts";
 import type { Options } from "../options/table.ts";
 import type { Counts } from "../results/significance.ts";

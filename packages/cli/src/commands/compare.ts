@@ -1,7 +1,8 @@
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pluralise } from "@raft-stress/results";
-import { type ChosenOptions, forCommand, printNotices } from "../options/applicable.ts";
+import { forCommand, printNotices } from "../options/applicable.ts";
 import { readTests } from "../results/runs-record.ts";
 import { type Counts, pValueOfDifference, pValueOfRise } from "../results/significance.ts";
 import { formatPercent } from "../results/statistics.ts";

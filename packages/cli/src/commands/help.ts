@@ -1,3 +1,4 @@
+import { createPaints } from "../reports/paints.ts";
 import { readFileSync } from "node:fs";
 import { subjectNames } from "../options/applicable.ts";
 import { nearestNames } from "../options/nearest.ts";
@@ -7,7 +8,7 @@ import { flagsOf, optionNames, optionTable } from "../options/table.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { describeLink, findPage, manualPages } from "../terminal/manual.ts";
 import { sectionOf } from "../terminal/manual-topics.ts";
-import { createPaints, wantsColour } from "../terminal/output.ts";
+import { wantsColour } from "../terminal/output.ts";
 import { showInPager } from "../terminal/pager.ts";
 import { textWidth, wrap } from "../terminal/text.ts";
 import { searchHelp } from "./help-search.ts";

@@ -1,6 +1,8 @@
+import { createPaints } from "../reports/paints.ts";
+import type { Paints } from "../reports/paints.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync } from "node:fs";
 import { pluralise } from "@raft-stress/results";
-import type { ChosenOptions } from "../options/applicable.ts";
 import { changeLine } from "../results/history/changes.ts";
 import { readHistory } from "../results/history/file.ts";
 import {
@@ -13,7 +15,7 @@ import {
 import { returnLine } from "../results/history/returns.ts";
 import { formatRate } from "../results/statistics.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
-import { createOutput, createPaints, type Paints } from "../terminal/output.ts";
+import { createOutput } from "../terminal/output.ts";
 import { alignColumns, shortCommit, textWidth, wrap } from "../terminal/text.ts";
 
 /** Prints the failure rate of each test at each commit in a history file, and all increases. */

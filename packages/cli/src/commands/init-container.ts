@@ -1,9 +1,9 @@
+import { packageRoot } from "../installation.ts";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isDirectory } from "@raft-stress/system/files";
 import { withSlashes } from "@raft-stress/system/paths";
-import { packageRoot } from "../bundles.ts";
 import { shellWord } from "../options/shell.ts";
 import type { Options } from "../options/table.ts";
 import { makeDirectory } from "../terminal/directory.ts";

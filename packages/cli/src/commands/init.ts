@@ -1,10 +1,11 @@
+import { configName } from "../settings/config-location.ts";
+import { nearestConfig } from "../settings/config-location.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
+import { builtFile } from "../installation.ts";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative } from "node:path";
 import { isDirectory } from "@raft-stress/system/files";
 import { isBelow, withSlashes } from "@raft-stress/system/paths";
-import { builtFile } from "../bundles.ts";
-import type { ChosenOptions } from "../options/applicable.ts";
-import { configName, nearestConfig } from "../options/config-file.ts";
 import { testCommandFor } from "../options/invocation.ts";
 import type { OptionName, Options } from "../options/table.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";

@@ -1,7 +1,7 @@
-import type { ChosenOptions } from "../options/applicable.ts";
+import { frontendFor } from "../reporter/frontend.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { subjectFor } from "../subjects/choose.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
-import { createOutput } from "../terminal/output.ts";
 
 /** Prints the tests that match the patterns, or all of them. Returns the exit status. */
 export async function run(
@@ -9,6 +9,9 @@ export async function run(
   { options }: ChosenOptions,
 ): Promise<number> {
   const { list } = await subjectFor(options);
-  await list!({ patterns, options, directory: process.cwd() }, createOutput(options));
+  const frontend = frontendFor(options);
+  const { lines, remarks } = await list!({ patterns, options, directory: process.cwd() }, frontend);
+  for (const line of lines) frontend.output.print(line);
+  for (const line of remarks ?? []) frontend.output.notify(line);
   return exitCodes.passed;
 }

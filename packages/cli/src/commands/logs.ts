@@ -1,19 +1,19 @@
+import type { SessionRequest } from "../running/request.ts";
+import { openRequest } from "../running/open-session.ts";
+import { frontendFor } from "../reporter/frontend.ts";
+import { createPaints } from "../reports/paints.ts";
+import type { Paints } from "../reports/paints.ts";
+import { writeResultFile } from "../terminal/unwritten-files.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { findLog, parseTrace, type TraceLine } from "@raft-stress/results/stored";
 import type { PinnedLine, ServerChoice } from "@raft-stress/timeline";
 import type { Question } from "../debugging/question.ts";
-import type { ChosenOptions } from "../options/applicable.ts";
 import { checkReportFiles } from "../options/report-names.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
-import {
-  createOutput,
-  createPaints,
-  type Paints,
-  sanitise,
-  writeResultFile,
-} from "../terminal/output.ts";
+import { createOutput, sanitise } from "../terminal/output.ts";
 import { showInPager } from "../terminal/pager.ts";
 import { readText } from "../terminal/text-file.ts";
 
@@ -64,7 +64,8 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
   if (lines.length === 0) {
     const { ask } = await import("../debugging/ask.ts");
     const format = { isJson: json !== undefined, isWhole, width, paint };
-    const log = { file, text, lines: logged, chosen: { ...chosen, options, notices: [] } };
+    const open = (request: SessionRequest) => openRequest(request, frontendFor(request.options));
+    const log = { file, text, lines: logged, open, chosen: { ...chosen, options, notices: [] } };
     ({ lines, advice } = await ask(log, question, format, output, signal));
   }
   const shown = lines.join("\n");

@@ -1,8 +1,12 @@
+import { programCommand } from "../options/invocation.ts";
+import { codeOf } from "../subjects/choose.ts";
+import { subjectTypeOf } from "../subjects/choose.ts";
+import type { PageWriter } from "../reporter/page.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { dirname } from "node:path";
 import type { Facts } from "@raft-stress/results/facts";
 import type { ShardedCommand } from "@raft-stress/results/stored";
 import { patternFor } from "../jobs/select.ts";
-import type { ChosenOptions } from "../options/applicable.ts";
 import { formatOptions, replayOfLog, withTest } from "../options/invocation.ts";
 import { checkDistinctFiles, checkReportFiles } from "../options/report-names.ts";
 import { settingsOf } from "../options/scopes.ts";
@@ -10,7 +14,7 @@ import { formatShard, rangesOf } from "../options/shard.ts";
 import { shellWord } from "../options/shell.ts";
 import { writeMergeDirectory } from "../reports/merge-directory.ts";
 import { openReportFiles } from "../reports/report-files.ts";
-import { type PageWriter, printResults } from "../reports/reporting.ts";
+import { printResults } from "../reports/reporting.ts";
 import { warningLines } from "../reports/warnings.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import { type FoundShard, isFromMerge, readShards } from "../results/found-shards.ts";
@@ -38,8 +42,8 @@ export async function run(
 ): Promise<number> {
   const output = createOutput(options, checkReportFiles(options));
   checkDistinctFiles(options);
-  const acceptance = FailureAcceptance.of(options);
-  const shards = readShards(directories, output.notify);
+  const acceptance = FailureAcceptance.of(options.accepted, codeOf(options));
+  const shards = readShards(directories, programCommand(), output.notify);
   const [first] = shards;
   for (const shard of shards) checkSamePlan(first!, shard, shards);
   const { distinct, problems } = withoutDuplicates(shards);
@@ -65,7 +69,9 @@ export async function run(
     strict: options.strict || distinct.some((shard) => shard.plan.demands?.strict),
     skipInvariants: plan.skippedInvariants,
   });
-  const night = { subject, race: raceOf(first!.options), commit, code, seed };
+  const { options: recorded = {} } = first!;
+  const type = subjectTypeOf(recorded);
+  const night = { subject, race: raceOf(recorded, type), commit, code, seed };
   const historyReport =
     options.history === undefined
       ? undefined
@@ -81,7 +87,7 @@ export async function run(
   const ending = {
     reason: distinct.some((shard) => shard.plan.isEndedByFor) ? "deadline" : "done",
     wallSeconds: 0,
-    goal: { ...goalOf(options), evidence },
+    goal: { ...goalOf(options, type), evidence },
     shards: distinct.length,
     historyReport,
     accepted: acceptance && { file: acceptance.file, unused: acceptance.unused(tally) },
@@ -89,7 +95,7 @@ export async function run(
     status,
     skippedInvariants: plan.skippedInvariants,
     replayCommand: (test: string, runSeed: string, log?: string) =>
-      log !== undefined && first!.options?.exec?.includes("{iter}")
+      log !== undefined && type.commandUses?.(recorded, "iteration")
         ? replayOfLog(log)
         : replayCommand(plan, test, runSeed),
   } as const;

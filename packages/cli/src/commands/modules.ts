@@ -1,5 +1,5 @@
+import type { ChosenOptions } from "../settings/chosen.ts";
 import type { OptionValues } from "commander";
-import type { ChosenOptions } from "../options/applicable.ts";
 
 /** A subcommand's module in this directory. */
 interface CommandModule {

@@ -1,6 +1,6 @@
 // Reads the options of a command from all sources, and adds the code to test if none names it.
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync } from "node:fs";
-import type { ChosenOptions } from "../options/applicable.ts";
 import {
   commandLineSource,
   completeOptions,

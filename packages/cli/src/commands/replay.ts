@@ -1,23 +1,23 @@
+import { runRequest } from "../reporter/wiring.ts";
+import { forCommand } from "../options/applicable.ts";
+import { openRequest } from "../running/open-session.ts";
+import { frontendFor } from "../reporter/frontend.ts";
+import { codeOf } from "../subjects/choose.ts";
+import { withOverrides } from "../options/of-log.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
+import type { Notice } from "../settings/chosen.ts";
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseSeed } from "@raft-stress/results";
 import { isBelow } from "@raft-stress/system/paths";
-import { type ChosenOptions, forSubject, type Notice, noEffect } from "../options/applicable.ts";
+import { forSubject, noEffect } from "../options/applicable.ts";
 import type { DebugOptions } from "../options/break-at.ts";
 import { notDebuggable } from "../options/break-at.ts";
 import { scopes } from "../options/scopes.ts";
 import type { SessionRequest } from "../running/request.ts";
 import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
 import { compareWithLog, hasOtherCode } from "../sessions/replay/comparison.ts";
-import {
-  logRequest,
-  oneRun,
-  readHeader,
-  resultsOfLogs,
-  usage,
-  withOverrides,
-} from "../sessions/replay/log-request.ts";
-import { runTests } from "../sessions/run-tests.ts";
+import { logRequest, oneRun, readHeader, resultsOfLogs, usage } from "../sessions/replay/log-request.ts";
 import { subjectFor } from "../subjects/choose.ts";
 import { checkoutOf } from "../terminal/checkout.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -40,7 +40,7 @@ export async function run(
   if (checkFix || args.length === 0) {
     if (revision !== undefined || asksForDebugger(flags))
       throw new UserError("replay: --commit, --break-at and --step need a log, and no --check-fix");
-    return (await import("../sessions/replay/check-fix.ts")).checkFix(args, chosen);
+    return (await import("../sessions/replay/check-fix.ts")).checkFix(args, chosen, runRequest);
   }
   const [log = ""] = args;
   const isOneLog = args.length === 1 && existsSync(log) && !namesSeveralLogs(args);
@@ -75,18 +75,28 @@ async function replay(args: readonly string[], chosen: ChosenOptions, flags: Deb
   const isDebugged = asksForDebugger(flags);
   if (namesSeveralLogs(args)) {
     if (isDebugged) throw new UserError("replay: --break-at and --step need a single log");
-    return (await import("../sessions/replay/kept-logs.ts")).runKeptLogs(args, chosen);
+    return (await import("../sessions/replay/kept-logs.ts")).runKeptLogs(args, chosen, runRequest);
   }
   const asked = await requestOf(args, chosen);
   const { iter, loop, until, archive } = asked.options;
   // A single run that passes gets a log too, because it has the output of new print statements.
   const keepsLog = archive || (!isDebugged && iter === 1 && !loop && until === undefined);
   const request = { ...asked, options: { ...asked.options, archive: keepsLog } };
-  if (!isDebugged) return runTests(request);
+  if (!isDebugged) return runRequest(request);
   const { debug } = await subjectFor(request.options);
   if (debug === undefined) throw notDebuggable();
   const { printSteps } = await import("../debugging/step.ts");
-  return debug({ ...flags, request, replay: runTests, printSteps });
+  return debug({
+    ...flags,
+    request,
+    isInteractive: process.stdin.isTTY && process.stdout.isTTY,
+    open(each, forSteps) {
+      const used = forSteps ? { ...each, ...forCommand(each, "step") } : each;
+      return openRequest(used, frontendFor(used.options));
+    },
+    replay: runRequest,
+    printSteps: (stepped, first) => printSteps(stepped, first, createOutput(request.options)),
+  });
 }
 
 function namesSeveralLogs([first, ...others]: readonly string[]): boolean {
@@ -144,7 +154,7 @@ function otherCheckout(
 ): readonly Notice[] {
   const { options, directory, given } = request;
   const checkout = checkoutOf(process.cwd());
-  const tested = resolve(options.go ?? options.raft ?? options.kv ?? directory);
+  const tested = resolve(directory, codeOf(options).implementation ?? ".");
   if (checkout === undefined || isBelow(tested, checkout)) return [];
   const isIntended = isBelow(loggedIn, checkout) || given.some((it) => scopes[it].role === "code");
   const text = `this replay tests ${tested}; to test this checkout, copy the log into it`;

@@ -1,8 +1,8 @@
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
-import type { ChosenOptions } from "../options/applicable.ts";
 import { laterCommandMs, newestPage, pageName } from "../reports/earlier-pages.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";

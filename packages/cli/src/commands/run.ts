@@ -1,7 +1,7 @@
+import { runRequest } from "../reporter/wiring.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { NoTestError } from "../jobs/select.ts";
-import type { ChosenOptions } from "../options/applicable.ts";
 import type { SessionRequest } from "../running/request.ts";
-import { runTests } from "../sessions/run-tests.ts";
 import { selectionNotices, withSuggestion } from "./mistaken-words.ts";
 
 /** Runs `raft-stress TEST...`. Returns the exit status. Throws UserError. */
@@ -13,7 +13,7 @@ export async function run(patterns: readonly string[], chosen: ChosenOptions): P
     directory: chosen.directory ?? process.cwd(),
     selectionNotices: (tests) => selectionNotices({ patterns, args }, tests),
   };
-  const perform = chosen.options.watch ? (await import("./watch.ts")).watchTests : runTests;
+  const perform = chosen.options.watch ? (await import("./watch.ts")).watchTests : runRequest;
   try {
     return await perform(request);
   } catch (error) {

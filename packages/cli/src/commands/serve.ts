@@ -1,7 +1,8 @@
+import { runRequest } from "../reporter/wiring.ts";
+import { subjectTypeOf } from "../subjects/choose.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { randomUUID } from "node:crypto";
-import type { ChosenOptions } from "../options/applicable.ts";
 import { shellWord } from "../options/shell.ts";
-import { isExternal } from "../options/table.ts";
 import type { BatchResults } from "../running/executor.ts";
 import { goalOf } from "../running/goal.ts";
 import type { OpenRequest, Session } from "../running/request.ts";
@@ -19,7 +20,6 @@ import { ownBuild, type RemoteCommand, unpack } from "../sessions/remote/protoco
 import { type Receiver, RemoteExecutor } from "../sessions/remote/remote-executor.ts";
 import { ResultReceiver } from "../sessions/remote/result-receiver.ts";
 import { simulationsOf, toServedSubject, workerArguments } from "../sessions/remote/subject.ts";
-import { runTests } from "../sessions/run-tests.ts";
 import { openSuite, subjectFor } from "../subjects/choose.ts";
 import { coverageError, openBuiltIn } from "../subjects/typescript/built-in-suite.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -33,13 +33,13 @@ export async function run(patterns: readonly string[], chosen: ChosenOptions): P
   hidePassword(options.redis);
   const request = { ...chosen, patterns, directory: chosen.directory ?? process.cwd() };
   const { checkout } = await subjectFor(options);
-  if (checkout) return runTests(request, (opened) => serveCheckout(opened, checkout));
+  if (checkout) return runRequest(request, (opened) => serveCheckout(opened, checkout));
   if (options.clock === "real")
     throw new UserError(
       "serve needs the virtual clock: with --clock real, use a larger -p on one machine",
     );
   if (options.coverage) throw coverageError();
-  return runTests(request, serveBuiltIn);
+  return runRequest(request, serveBuiltIn);
 }
 
 /**
@@ -65,7 +65,7 @@ async function serveCheckout(opened: OpenRequest, checkout: Checkout): Promise<S
   const suite = await openSuite(opened);
   return withWorkers(suite, async (session, backend, logs) => {
     const subject = await checkout.describe(request);
-    if (!checkout.filesIn && subject.tracked === undefined)
+    if (subjectTypeOf(request.options).readsAnyFile && subject.tracked === undefined)
       opened.output.notify(
         "raft-stress: Git tracks no files here, so only the scripts whose paths appear in the " +
           "command are compared with the workers' copies",
@@ -97,10 +97,10 @@ function withWorkers(
       const url = broker.isLocal ? "" : ` --redis ${shellWord(broker.url)}`;
       notify(`raft-stress: start workers with: raft-stress worker${workerArgs}${url} -p N`);
       const { Queue } = await import("bullmq");
-      const { timeoutMs, maxFailures } = goalOf(options);
+      const { timeoutMs, maxFailures } = goalOf(options, subjectTypeOf(options));
       const { for: forMs, maxLogs } = options;
       const endMs = forMs && forMs + (await startTimeMs(broker));
-      const build = ownBuild(isExternal(options));
+      const build = ownBuild(subjectTypeOf(options));
       const command = { ...work, build, tests, seed, timeoutMs, maxFailures, maxLogs, endMs };
       const parts = { broker, local: backend.executor, notify, command, receiver, order, forMs };
       const queue = new Queue(randomUUID(), { connection: broker.redis });

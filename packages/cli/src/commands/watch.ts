@@ -1,3 +1,4 @@
+import { runRequest } from "../reporter/wiring.ts";
 import { existsSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -6,7 +7,6 @@ import { forgetReports, reportEarlyEnd } from "../reports/early-end.ts";
 import { fileList } from "../results/tested-files.ts";
 import type { FinishedSession, SessionRequest } from "../running/request.ts";
 import type { WatchedFiles } from "../running/subject.ts";
-import { runTests } from "../sessions/run-tests.ts";
 import { readPaths } from "../sessions/tested-code/read-files.ts";
 import { subjectFor } from "../subjects/choose.ts";
 import { describeError } from "../terminal/error-text.ts";
@@ -52,7 +52,7 @@ export async function watchTests(request: SessionRequest): Promise<number> {
     forgetReports();
     try {
       listed = await subject.watchedFiles!(request);
-      status = await runTests({ ...next, finished: (end) => (last = end) });
+      status = await runRequest({ ...next, finished: (end) => (last = end) });
       if (status >= exitCodes.interrupted) return status;
     } catch (error) {
       if (listed === undefined || !mayBeFixedByEdit(error, isFirst)) throw error;

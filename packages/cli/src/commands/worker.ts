@@ -1,9 +1,10 @@
+import { subjectTypeOf } from "../subjects/choose.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Worker } from "bullmq";
 import type { Redis } from "ioredis";
-import type { ChosenOptions } from "../options/applicable.ts";
-import { isExternal, type Options } from "../options/table.ts";
+import type { Options } from "../options/table.ts";
 import type { SessionRequest } from "../running/request.ts";
 import {
   type Broker,
@@ -36,7 +37,7 @@ export async function run(patterns: readonly string[], chosen: ChosenOptions): P
   const { options } = chosen;
   hidePassword(options.redis);
   const { notify, colour } = createOutput(options);
-  const build = ownBuild(isExternal(options));
+  const build = ownBuild(subjectTypeOf(options));
   const own = await workerRequest(patterns, chosen);
   const interruption = watchForInterrupts();
   const broker = await connect(options.redis, notify);
@@ -237,7 +238,7 @@ async function openUnits(
     if (nowMs === undefined) return undefined;
     endMs += Date.now() - nowMs;
   }
-  return isExternal(parts.own.options)
+  return subjectTypeOf(parts.own.options).usesProcesses
     ? new Checkout({ own: parts.own, subject: subject!, tests, endMs })
     : builtInUnits(command, parts, endMs);
 }

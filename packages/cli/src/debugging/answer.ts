@@ -1,5 +1,6 @@
 // Answers the questions of `raft-stress logs` from a timeline.
 
+import type { Paints } from "../reports/paints.ts";
 import { jsonLine } from "@raft-stress/results";
 import {
   bareKey,
@@ -15,7 +16,6 @@ import {
   type Timeline,
 } from "@raft-stress/timeline";
 import { UserError } from "../terminal/exit-codes.ts";
-import type { Paints } from "../terminal/output.ts";
 import { entryJson, entryLines } from "./entry-lines.ts";
 import { fold, omittedVisits } from "./folding.ts";
 import type { LoggedTimeline } from "./of-log.ts";

@@ -1,14 +1,16 @@
 // Answers a question about a log from replays of its run, or else from what the log has stored.
 
+import type { SessionRequest } from "../running/request.ts";
+import type { OpenRequest } from "../running/request.ts";
+import type { Notifier } from "../running/frontend.ts";
+import { subjectTypeOf } from "../subjects/choose.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { revealed } from "@raft-stress/results/secrets";
 import type { TraceLine } from "@raft-stress/results/stored";
 import { allOperations, type Scope, sourceLines, type Timeline } from "@raft-stress/timeline";
-import type { ChosenOptions } from "../options/applicable.ts";
-import { openRequest } from "../running/open-session.ts";
 import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
 import { logRequest, readHeader } from "../sessions/replay/log-request.ts";
 import { UserError } from "../terminal/exit-codes.ts";
-import type { Output } from "../terminal/output.ts";
 import { answer, caveats, type Format, otherRunCaveat } from "./answer.ts";
 import { codeAnswer, codeTimeline, maxShortRun } from "./code-question.ts";
 import { LongRun } from "./long-run.ts";
@@ -28,6 +30,8 @@ interface Log {
   readonly text: string;
   readonly lines: readonly TraceLine[];
   readonly chosen: ChosenOptions;
+  /** Opens the request that repeats its run. */
+  open(request: SessionRequest): Promise<OpenRequest>;
 }
 
 interface Answer {
@@ -41,7 +45,7 @@ export async function ask(
   log: Log,
   question: Question,
   format: Format,
-  output: Output,
+  output: Pick<Notifier, "notify">,
   signal: AbortSignal,
 ): Promise<Answer> {
   const notify = (text: string) => output.notify(`raft-stress: ${text}`);
@@ -51,7 +55,7 @@ export async function ask(
   let run: LoggedRun | undefined;
   const open = async () => {
     const request = async () =>
-      openRequest({ ...(await logRequest(header, log.chosen, log.file)), replayedLog: log.file });
+      log.open({ ...(await logRequest(header, log.chosen, log.file)), replayedLog: log.file });
     run ??= await loggedRun(header, request, signal);
     return run;
   };
@@ -66,9 +70,9 @@ export async function ask(
     throw error;
   };
   const advice = () => (hasMismatch ? commitAdvice(header, log.file, true) : undefined);
-  const isGo = header.options.go !== undefined;
-  // Only a Go run can take so long that a reader without a terminal would suspect a hang.
-  const showsProgress = !log.chosen.options.quiet && (isGo || process.stderr.isTTY);
+  // Without a terminal, only a long run would make a reader suspect a hang.
+  const { hasLongRuns } = subjectTypeOf(header.options);
+  const showsProgress = !log.chosen.options.quiet && (hasLongRuns || process.stderr.isTTY);
   const progress = new Progress(showsProgress ? notify : () => {});
   const record = async (scope: Scope) => {
     const opened = await open().catch(noteMismatch);
@@ -132,8 +136,8 @@ export async function ask(
       if (timeline.whyOtherRun !== undefined) warn(otherRunCaveat(timeline.whyOtherRun));
       return { lines: operationAnswer(timeline, question.operation, format), advice: advice() };
     }
-    // The lines of a TypeScript log may answer even if its run cannot be opened.
-    const opened = isGo ? await open().catch(noteMismatch) : undefined;
+    // Only long runs have an outline. The lines of another log may answer even without a replay.
+    const opened = hasLongRuns ? await open().catch(noteMismatch) : undefined;
     progress.activity = "replaying the run to compare it with the log";
     const isLong = (header.events ?? 0) > maxShortRun;
     const outline = isLong ? await opened?.outline?.().catch(noteMismatch) : undefined;

@@ -1,4 +1,5 @@
 // Answers `logs --code`: the lines of the user's source that ran, with their values.
+import type { Paints } from "../reports/paints.ts";
 import { existsSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { formatSeconds, jsonLine } from "@raft-stress/results";
@@ -12,7 +13,6 @@ import {
   type ShownCall,
   shorten,
 } from "@raft-stress/timeline";
-import type { Paints } from "../terminal/output.ts";
 import { wrap } from "../terminal/text.ts";
 
 /** The lines of a source file; undefined if it cannot be read. */

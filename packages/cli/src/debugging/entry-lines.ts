@@ -1,4 +1,5 @@
 // Formats the entries of a timeline, one on each line.
+import type { Paints } from "../reports/paints.ts";
 import {
   formatPath,
   nameOf,
@@ -9,7 +10,6 @@ import {
   type TimelineEntry,
   textOf,
 } from "@raft-stress/timeline";
-import type { Paints } from "../terminal/output.ts";
 
 const maxTextLength = 200;
 

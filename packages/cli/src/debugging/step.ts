@@ -1,8 +1,9 @@
+import { createPaints } from "../reports/paints.ts";
 import { createInterface } from "node:readline/promises";
 import { explainingSteps } from "@raft-stress/results";
 import type { SteppedRun } from "../running/subject.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
-import { createPaints, type Output } from "../terminal/output.ts";
+import type { Output } from "../terminal/output.ts";
 import { entryLines } from "./entry-lines.ts";
 
 /**

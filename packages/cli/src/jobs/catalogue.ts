@@ -1,3 +1,4 @@
+import { builtFile } from "../installation.ts";
 import { readFileSync } from "node:fs";
 import type { TestInfo } from "./select.ts";
 
@@ -6,5 +7,5 @@ import type { TestInfo } from "./select.ts";
  * command's time.
  */
 export const catalogue: readonly TestInfo[] = JSON.parse(
-  readFileSync(new URL("../catalogue.json", import.meta.url), "utf8"),
+  readFileSync(builtFile("cli", "catalogue.json"), "utf8"),
 );

@@ -1,5 +1,5 @@
+import type { Engine } from "../subjects/typescript/workers/engine.ts";
 import type { KvTest, LabTest, UserTest } from "@raft-stress/harness";
-import type { Engine } from "../bundles.ts";
 import { type TestInfo, userSuite } from "./select.ts";
 
 /**

@@ -1,5 +1,6 @@
+import type { ClusterSizes } from "@raft-stress/results";
+import type { OptionalMethod } from "@raft-stress/results";
 import { runInNewContext } from "node:vm";
-import type { ClusterSizes, OptionalMethod } from "@raft-stress/harness";
 import type { CoverageCounter } from "@raft-stress/results";
 import { nearestNames } from "../options/nearest.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";

@@ -1,5 +1,7 @@
 // Removes the options that do not apply, so that no output claims them, and says why.
 
+import type { ChosenOptions } from "../settings/chosen.ts";
+import type { Notice } from "../settings/chosen.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import {
   type CommandKind,
@@ -11,24 +13,6 @@ import {
 } from "./scopes.ts";
 import { choicesOf } from "./spec.ts";
 import { flagOf, type OptionName, type Options, optionNames, optionTable } from "./table.ts";
-
-/** A sentence about an option that has no effect, or that overrides a log. */
-export interface Notice {
-  readonly text: string;
-  /** `missing` if it prevents a pass, or the qualification if a pass means less with it. */
-  readonly qualifies?: "missing" | "limits" | undefined;
-}
-
-export interface ChosenOptions {
-  readonly options: Options;
-  /** The options that are on the command line, and apply. */
-  readonly given: readonly OptionName[];
-  readonly notices: readonly Notice[];
-  /** Whether simulated runs may use all processors: in a terminal, if no source sets -p. */
-  readonly usesMachine?: boolean | undefined;
-  /** Where --exec runs, if it comes from the configuration of a parent directory. */
-  readonly directory?: string;
-}
 
 const commandNames: Partial<Record<CommandKind, string>> = {
   run: "a local command",

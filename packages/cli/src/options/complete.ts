@@ -1,5 +1,6 @@
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { UserError } from "../terminal/exit-codes.ts";
-import { type ChosenOptions, forCommand, forSubject } from "./applicable.ts";
+import { forCommand, forSubject } from "./applicable.ts";
 import { inDirectory, withOneSubject } from "./configured-code.ts";
 import { nearestNames } from "./nearest.ts";
 import { type CommandKind, scopes } from "./scopes.ts";

@@ -1,3 +1,5 @@
+import { nearestConfig } from "../settings/config-location.ts";
+import { configName } from "../settings/config-location.ts";
 import { existsSync, statSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -5,13 +7,10 @@ import { entriesIn } from "@raft-stress/system/files";
 import { UserError } from "../terminal/exit-codes.ts";
 import { checkCodeEncoding, parseJson, readText } from "../terminal/text-file.ts";
 import type { OptionSource, RawOptions } from "./complete.ts";
-import { configDirectories, withPathsFrom } from "./config-paths.ts";
+import { withPathsFrom } from "./config-paths.ts";
 import { kindOfCode } from "./configured-code.ts";
 import { nearestNames } from "./nearest.ts";
 import { longName, type OptionName, optionNames } from "./table.ts";
-
-export const configName = "raft-stress.config.json";
-const defaultNames = [configName, "raft-stress.config.mjs", "raft-stress.config.js"];
 
 /** These options select the configuration file, so the file cannot contain them. */
 const commandLineOnly: readonly OptionName[] = ["config", "profile"];
@@ -60,12 +59,6 @@ export async function configSources(
   const isGoPackage = entriesIn(directory).some(({ name }) => name.endsWith("_test.go"));
   const namesOtherCode = isGoPackage && kindOfCode(sources.at(-1)!.values) !== undefined;
   return namesOtherCode ? inherited.toSpliced(-1, 0, source({ go: "." }, shown)) : inherited;
-}
-
-export function nearestConfig(directory: string): string | undefined {
-  return configDirectories(directory)
-    .flatMap((each) => defaultNames.map((name) => resolve(each, name)))
-    .find((path) => existsSync(path));
 }
 
 async function read(path: string, shown: string): Promise<unknown> {

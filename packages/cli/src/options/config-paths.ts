@@ -1,32 +1,9 @@
 // A configuration file in a parent directory names its paths as seen from there.
 import { isAbsolute, join, relative, resolve } from "node:path";
-import { isDirectory, statOf } from "@raft-stress/system/files";
-import { withParents, withSlashes } from "@raft-stress/system/paths";
-import { checkoutOf } from "../terminal/checkout.ts";
+import { isDirectory } from "@raft-stress/system/files";
+import { withSlashes } from "@raft-stress/system/paths";
 import type { OptionSource } from "./complete.ts";
 import { builtIn, type OptionName, optionTable } from "./table.ts";
-
-const stickyBit = 0o1000;
-
-/** Reports whether all users keep files in a directory, as they do in /tmp. */
-export function isSharedDirectory(directory: string): boolean {
-  return ((statOf(directory)?.mode ?? 0) & stickyBit) !== 0;
-}
-
-/**
- * Returns a directory and its parents, up to the root of its repository. Outside a repository they
- * end below the first in which another user could have put a file, because a configuration may
- * contain commands.
- */
-export function configDirectories(directory: string): readonly string[] {
-  const all = withParents(directory);
-  const checkout = checkoutOf(directory);
-  if (checkout !== undefined) return all.slice(0, all.indexOf(checkout) + 1);
-  const owner = statOf(directory)?.uid;
-  const isForeign = (each: string) => isSharedDirectory(each) || statOf(each)?.uid !== owner;
-  const end = all.findIndex((each, i) => i > 0 && isForeign(each));
-  return end === -1 ? all : all.slice(0, end);
-}
 
 /** The values that stand in place of a path. */
 const keywords: Partial<Record<OptionName, string>> = {

@@ -1,10 +1,6 @@
 // The options for Go tests, which are a part of the table in table.ts.
-import {
-  parseKinds,
-  parseSlowLines,
-  parseTimeOfDay,
-  scheduleKinds,
-} from "@raft-stress/engine/run/variation";
+import { parseSlowLines } from "@raft-stress/results/variation";
+import { parseKinds, parseTimeOfDay, scheduleKinds } from "@raft-stress/engine/run/variation";
 import { stateNames } from "@raft-stress/go/names";
 import { isNameList, paperNames } from "@raft-stress/go-labs/names";
 import { parseDuration } from "./durations.ts";

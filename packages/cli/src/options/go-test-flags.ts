@@ -1,5 +1,6 @@
 // Translates the flags of `go test`. Commander would parse `-run` as -r -u -n.
-import { joinFlags, splitFlags } from "@raft-stress/engine/arguments";
+import { joinFlags } from "@raft-stress/results/variation";
+import { splitFlags } from "@raft-stress/results/variation";
 import { UserError } from "../terminal/exit-codes.ts";
 
 /** Flags that are options of raft-stress under another name. */

@@ -1,22 +1,20 @@
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { subjectTypeOf } from "../subjects/choose.ts";
+import type { RepeatCommand } from "../running/frontend.ts";
+import type { CommandLine } from "../running/frontend.ts";
+import { differingOptions } from "./scopes.ts";
+import { namesWithRole } from "./scopes.ts";
+import { scopes } from "./scopes.ts";
+import { packageRoot } from "../installation.ts";
+import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Job } from "@raft-stress/results";
 import { pathsOnPath, withSlashes } from "@raft-stress/system/paths";
-import { packageRoot } from "../bundles.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import { pickOptions, settingsOf } from "./scopes.ts";
 import { shellWord, userShell } from "./shell.ts";
 import type { OptionSpec } from "./spec.ts";
-import {
-  builtIn,
-  flagOf,
-  isExternal,
-  longName,
-  type OptionName,
-  type Options,
-  optionTable,
-} from "./table.ts";
+import { builtIn, flagOf, longName, type OptionName, type Options, optionTable } from "./table.ts";
 
 /** Returns the shell command that starts this program from the current directory. */
 export function programCommand(): string {
@@ -115,7 +113,7 @@ export function setNamedBuiltIns(names: typeof namedBuiltIns): void {
 }
 
 function builtInArguments(options: Partial<Options>): string {
-  const names = isExternal(options) ? [] : namedBuiltIns.filter((name) => !options[name]);
+  const names = subjectTypeOf(options).usesProcesses ? [] : namedBuiltIns.filter((name) => !options[name]);
   return names.map((name) => ` ${flagOf(name)} ${builtIn}`).join("");
 }
 
@@ -135,14 +133,15 @@ export function replayCommandFor(
   options: Partial<Options>,
   runs = 1,
   directory = process.cwd(),
-): (test: string, seed: string, log?: string) => string {
+): RepeatCommand {
   const { timeout, ...settings } = settingsOf(options);
   const program = programCommand();
   const code = builtInArguments(options) + formatOptions(settingsOf(options, ["code", "setup"]));
   const rest = formatOptions(settingsOf(settings, ["run"]));
-  const [start, end] = isExternal(options) ? [code + rest, ""] : ["", code + rest];
+  const { usesProcesses, commandUses } = subjectTypeOf(options);
+  const [start, end] = usesProcesses ? [code + rest, ""] : ["", code + rest];
   const isElsewhere = directory !== process.cwd() || commitCopy() !== undefined;
-  const needsLog = options.exec?.includes("{iter}") || isElsewhere;
+  const needsLog = commandUses?.(options, "iteration") || isElsewhere;
   return (test, seed, log) =>
     log !== undefined && needsLog
       ? replayOfLog(log)
@@ -185,8 +184,18 @@ export function runCommand(patterns: readonly string[], options: Options): strin
   return programCommand() + formatOptions({ go }) + words + rest;
 }
 
-/** Returns the version of this package. */
-export function ownVersion(): string {
-  const manifest = readFileSync(new URL("package.json", packageRoot), "utf8");
-  return (JSON.parse(manifest) as { readonly version: string }).version;
-}
+export const commandLine: CommandLine = {
+  subjectTypeOf,
+  recorded: settingsOf,
+  differences: (before, after) =>
+    differingOptions(before, after, namesWithRole(["run"])).map((name) => ({
+      before: describeOption(before, name),
+      after: describeOption(after, name),
+      isCheck: !!scopes[name].isCheck,
+    })),
+  format: (words = [], options = {}) =>
+    [programCommand(), ...words.map((word) => shellWord(word))].join(" ") + formatOptions(options),
+  extend: (command, options) => command + formatOptions(options),
+  repeat: replayCommandFor,
+  forLog: commandForLog,
+};

@@ -188,8 +188,8 @@ export function pickOptions(from: Partial<Options>, names: readonly OptionName[]
 }
 
 export const defaultOptions = Object.fromEntries(
-  optionNames.map((name) => [name, optionTable[name].default]),
-) as Options;
+  optionNames.map((name): [OptionName, unknown] => [name, optionTable[name].default]),
+) as Partial<Options> as Options;
 
 /** Returns the options with these roles that apply to their subject, and are not defaults. */
 export function settingsOf(options: Partial<Options>, roles = settingRoles): Partial<Options> {

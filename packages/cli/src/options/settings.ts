@@ -1,7 +1,8 @@
-import type { RunSettings } from "@raft-stress/harness";
+import type { BasicRunSettings } from "@raft-stress/results";
+import type { SubjectType } from "../settings/subject-type.ts";
+import type { Settings } from "../settings/settings.ts";
 import type { TraceLevel } from "@raft-stress/timeline/trace";
 import { UserError } from "../terminal/exit-codes.ts";
-import { isAdversarial, type Options } from "./table.ts";
 
 const levels: readonly TraceLevel[] = ["none", "debug", "trace"];
 
@@ -15,11 +16,20 @@ export function traceLevel(raftLog: string | undefined, verbose: number): TraceL
 }
 
 /** Returns undefined if passing runs do not compare their replicas. */
-export function checkedFieldsOf({ checkState, checkFields }: Options): string[] | undefined {
+export function checkedFieldsOf({ checkState, checkFields }: Settings): string[] | undefined {
   return checkFields?.split(",") ?? (checkState ? [] : undefined);
 }
 
-export function runSettings(options: Options, raftLog: string | undefined): RunSettings {
+/** Reports whether the runs have adversarial scheduling. */
+export function isAdversarial({ race }: Pick<Settings, "race">, type: SubjectType): boolean {
+  return race && type.race === "adversarial";
+}
+
+export function runSettings(
+  options: Settings,
+  type: SubjectType,
+  raftLog: string | undefined,
+): BasicRunSettings {
   const checkedFields = checkedFieldsOf(options);
   return {
     clock: options.clock,
@@ -30,23 +40,19 @@ export function runSettings(options: Options, raftLog: string | undefined): RunS
     measureCpu: options.timing,
     ...(options.skipInvariants && { skippedInvariants: options.skipInvariants }),
     ...(checkedFields && { checkedFields }),
-    ...(isAdversarial(options) && { checks: "race" }),
+    ...(isAdversarial(options, type) && { checks: "race" }),
   };
+}
+
+/** Reports whether a command repeats one run only for its verdict and its output. */
+export function isBareReplay({ iter, loop, seed, explainBudget, report }: Settings): boolean {
+  return iter === 1 && !loop && seed !== undefined && explainBudget === 0 && !report;
 }
 
 /**
  * Returns the time limit for one run in milliseconds: virtual time for a Go test on the virtual
  * clock, otherwise real time.
  */
-export function runTimeoutMs({
-  timeout,
-  clock,
-  go,
-}: Pick<Options, "timeout" | "clock" | "go">): number {
-  return timeout ?? (clock === "virtual" && go === undefined ? 60_000 : 600_000);
-}
-
-/** Reports whether a command repeats one run only for its verdict and its output. */
-export function isBareReplay({ iter, loop, seed, explainBudget, report }: Options): boolean {
-  return iter === 1 && !loop && seed !== undefined && explainBudget === 0 && !report;
+export function runTimeoutMs({ timeout, clock }: Settings, { virtualClock }: SubjectType): number {
+  return timeout ?? (clock === "virtual" ? virtualClock?.timeoutMs : undefined) ?? 600_000;
 }

@@ -1,14 +1,8 @@
 // The definition of an option, and the types of option values.
+import type { RateClaim } from "../settings/settings.ts";
 import { constants } from "node:os";
 import bytes from "bytes";
 import { formatDuration, parseDuration } from "./durations.ts";
-
-/** The claim that a failure rate is below `rate` with `confidence`, both in (0, 1). */
-export interface RateClaim {
-  readonly rate: number;
-  readonly confidence: number;
-  readonly text: string;
-}
 
 /** `D` is the type of the default: undefined for an option without one. */
 export interface OptionSpec<T, D = undefined> {

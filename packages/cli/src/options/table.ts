@@ -1,4 +1,7 @@
-import type { Variation } from "@raft-stress/engine/run/variation";
+import type { Settings } from "../settings/settings.ts";
+import type { TypeScriptSettings } from "../subjects/typescript/subject-type.ts";
+import type { GoSettings } from "../subjects/go/subject-type.ts";
+import type { ExecSettings } from "../subjects/exec/subject-type.ts";
 import { parseSeed } from "@raft-stress/results";
 import { goOptions } from "./go-options.ts";
 import { invariantsHint, parseInvariants } from "./invariant-names.ts";
@@ -320,7 +323,7 @@ export const optionTable = {
   ...stop,
   ...output,
   ...other,
-} as const;
+} as const satisfies OptionTable;
 
 /** The options, grouped under their headings in `--help`. */
 export const optionGroups = {
@@ -336,10 +339,28 @@ export const optionGroups = {
 
 export type OptionName = keyof typeof optionTable;
 
-type ValueOf<S> = S extends OptionSpec<infer T, infer D> ? T | D : never;
+/** The settings that only the command and its reports read. */
+interface CommandSettings {
+  readonly watch: boolean;
+  readonly stats: boolean;
+  readonly reporter: readonly ReporterName[] | undefined;
+  readonly progress: "auto" | "panel" | "line" | "none";
+  readonly color: "auto" | "always" | "never";
+  readonly redis: string | undefined;
+  readonly config: string | undefined;
+  readonly profile: string | undefined;
+}
 
-/** All options, parsed, with defaults for those not given. */
-export type Options = { readonly [K in OptionName]: ValueOf<(typeof optionTable)[K]> };
+declare module "../settings/settings.ts" {
+  interface Settings extends CommandSettings {}
+}
+
+/** The settings of the runner, of all subjects and of the command. */
+export type Options = Settings & TypeScriptSettings & GoSettings & ExecSettings;
+
+type OptionTable = {
+  readonly [Name in keyof Options]: OptionSpec<NonNullable<Options[Name]>, Options[Name]>;
+};
 
 export const optionNames = Object.keys(optionTable) as readonly OptionName[];
 
@@ -365,28 +386,8 @@ export function environmentName(name: OptionName): string {
   return `RAFT_STRESS_${longName(name).replaceAll("-", "_").toUpperCase()}`;
 }
 
-/** Reports whether the built-in tests run with adversarial scheduling. */
-export function isAdversarial(options: Pick<Options, "race" | "exec" | "go">): boolean {
-  return options.race && !isExternal(options);
-}
-
-/** Reports whether the tests are external commands (--exec, --go). */
-export function isExternal({ exec, go }: Partial<Options>): boolean {
-  return exec !== undefined || go !== undefined;
-}
-
 /** Reports whether the options name any code of the user's, in place of the built-in code. */
 export function namesCode(values: Partial<Record<OptionName, unknown>>): boolean {
   const { raft, kv, tests, go, exec } = values;
   return (raft ?? kv ?? tests ?? go ?? exec) !== undefined;
-}
-
-/** Returns the options that affect which run a Go test's seed produces. */
-export function variationOf(given: Variation) {
-  const { plan, workloads, schedules, slowLines, startTime, maxStall } = given;
-  const { testOrder, codeHooks = false, fastMachine = false } = given;
-  const texts = { plan, workloads, schedules, slowLines, startTime, maxStall, testOrder };
-  // Without an order, only the first run is repeated.
-  const repeat = testOrder === undefined ? 1 : (given.repeat ?? 1);
-  return { ...texts, repeat, codeHooks, fastMachine };
 }

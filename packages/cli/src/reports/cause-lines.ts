@@ -1,7 +1,7 @@
 // Lays out the causes of a report for the terminal.
+import type { Paints } from "./paints.ts";
 import type { CauseReport, Report } from "@raft-stress/report";
 import { pluralise } from "@raft-stress/results";
-import type { Paints } from "../terminal/output.ts";
 import { causeBlock, fixedLines, maxBlockWidth, rootsOf } from "./cause-block.ts";
 import { type ClosingOptions, isWhole } from "./closing-options.ts";
 import { hardWrap, labelledLines } from "./rows.ts";

@@ -1,4 +1,5 @@
-import type { ClockKind } from "@raft-stress/harness";
+import type { ClockKind } from "@raft-stress/results";
+import type { SuggestedCommand } from "./suggestions.ts";
 import type { HistoryReport } from "../results/history/changes.ts";
 import type { EndReason } from "../results/run-result.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
@@ -6,7 +7,6 @@ import type { CommandGoal } from "../running/goal.ts";
 import type { Investigations } from "../running/reduction.ts";
 import type { FixVerdict } from "../running/request.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
-import type { Suggestion } from "../running/subject.ts";
 import type { AcceptedReport } from "./accepted-lines.ts";
 import type { Screen } from "./last-screen.ts";
 
@@ -46,9 +46,9 @@ export interface ClosingOptions {
   /** The number of merged shards. Their throughput is unknown. */
   readonly shards?: number;
   /** The command to try after clean runs. */
-  readonly next?: Suggestion | undefined;
+  readonly next?: SuggestedCommand | undefined;
   /** The command that tests what these runs have not reached. */
-  readonly forGap?: Suggestion | undefined;
+  readonly forGap?: SuggestedCommand | undefined;
   /** The path of report.html, if it was written. */
   readonly page?: string | undefined;
   /** The directory of the tested Go package. */

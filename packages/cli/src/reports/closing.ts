@@ -1,9 +1,9 @@
+import type { SuggestedCommand } from "./suggestions.ts";
+import type { Paints } from "./paints.ts";
 import type { Report, Result } from "@raft-stress/report";
 import { pluralise, shownPath } from "@raft-stress/results";
 import type { UnreachedCode } from "../results/unreached-code.ts";
-import type { Suggestion } from "../running/subject.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
-import type { Paints } from "../terminal/output.ts";
 import { wrap } from "../terminal/text.ts";
 import { maxBlockWidth } from "./cause-block.ts";
 import { causeLines } from "./cause-lines.ts";
@@ -99,7 +99,7 @@ function adviceLines({ passed, failed }: Result, options: ClosingOptions): reado
   return [next, next?.also].flatMap((each) => (each ? suggestionLines(each, width) : []));
 }
 
-function suggestionLines(next: Suggestion, width: number): readonly string[] {
+function suggestionLines(next: SuggestedCommand, width: number): readonly string[] {
   const line = `Try ${next.why}: ${next.command}`;
   return line.length <= width ? [line] : [...wrap(`Try ${next.why}:`, width), `  ${next.command}`];
 }

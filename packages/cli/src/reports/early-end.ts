@@ -1,6 +1,7 @@
 // A command that ends early writes its error to its reports, because CI would otherwise read those
 // of the previous command. All of this is synchronous, so that it also works while the process
 // exits.
+import { markUnwritten } from "../terminal/unwritten-files.ts";
 import {
   appendFileSync,
   closeSync,
@@ -20,7 +21,7 @@ import type { Options } from "../options/table.ts";
 import { makeDirectory } from "../terminal/directory.ts";
 import type { ErrorReport } from "../terminal/error-text.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
-import { createOutput, isGithubActions, markUnwritten } from "../terminal/output.ts";
+import { createOutput, isGithubActions } from "../terminal/output.ts";
 import { internalFile } from "../terminal/own-files.ts";
 import { otherHolderOf } from "../terminal/process-lock.ts";
 import { decode } from "../terminal/text-file.ts";

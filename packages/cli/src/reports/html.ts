@@ -1,15 +1,15 @@
+import { markUnwritten } from "../terminal/unwritten-files.ts";
+import { ownVersion } from "../installation.ts";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { CauseReport, PageData, Recording, Report, ReportData } from "@raft-stress/report";
 import { findingOf, type Lead, type ShownEvent } from "@raft-stress/results";
-import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { TestRates } from "../results/history/rates.ts";
 import { endOfLog } from "../results/log-end.ts";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
 import type { Investigation } from "../running/reduction.ts";
 import type { Session } from "../running/request.ts";
-import { markUnwritten } from "../terminal/output.ts";
 import { isOwnFile, replaceOwnFile } from "../terminal/own-files.ts";
 import { readText } from "../terminal/text-file.ts";
 import { causeReport } from "./cause-report.ts";

@@ -1,3 +1,4 @@
+import { ownVersion } from "../installation.ts";
 import type { Report, Row, TestReport } from "@raft-stress/report";
 import { qualificationKinds } from "@raft-stress/results/facts";
 import {
@@ -7,7 +8,6 @@ import {
   type JsonTestName,
   publicFailure,
 } from "@raft-stress/results/json";
-import { ownVersion } from "../options/invocation.ts";
 import { caseName, flakyCases } from "../results/cases.ts";
 import { changeLine, type HistoryReport } from "../results/history/changes.ts";
 import { returnLine } from "../results/history/returns.ts";

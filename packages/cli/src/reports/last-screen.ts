@@ -1,7 +1,7 @@
 // The report of the first cause often scrolls out of a small terminal before the command ends.
+import type { Paints } from "./paints.ts";
 import { stripVTControlCharacters } from "node:util";
 import type { Report } from "@raft-stress/report";
-import type { Paints } from "../terminal/output.ts";
 import { commandLine } from "./cause-block.ts";
 import { hardWrap, labelWidth, truncate } from "./rows.ts";
 

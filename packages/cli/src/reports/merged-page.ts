@@ -1,8 +1,9 @@
 // The report.html of `merge`. It needs no code: the recorded runs come from the shards' pages.
+import { programCommand } from "../options/invocation.ts";
+import { ownVersion } from "../installation.ts";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type PageCause, type PageData, packReport, parsePage } from "@raft-stress/report";
-import { ownVersion } from "../options/invocation.ts";
 import { formatShard } from "../options/shard.ts";
 import type { FoundShard } from "../results/found-shards.ts";
 import { relocated } from "../results/relocate.ts";
@@ -63,13 +64,13 @@ function withRun(merged: PageCause, pages: readonly ShardPage[]): PageCause {
 
 /** Rewrites the paths in a shard's cause for the place where the shard is now. */
 function moved(cause: PageCause, { plan, directory }: FoundShard): PageCause {
-  const inText = (text: string) => relocated({ plan, text }, directory).text;
+  const inText = (text: string) => relocated({ plan, text }, directory, programCommand()).text;
   return {
     ...cause,
     remarks: cause.remarks.map((remark) => ({ ...remark, text: inText(remark.text) })),
     commands: cause.commands.map(({ label, text, withLog }) => ({
       label,
-      text: label === "log" ? relocated({ plan, log: text }, directory).log : inText(text),
+      text: label === "log" ? relocated({ plan, log: text }, directory, programCommand()).log : inText(text),
       withLog: withLog && inText(withLog),
     })),
     ...(cause.logsCommand && { logsCommand: inText(cause.logsCommand) }),

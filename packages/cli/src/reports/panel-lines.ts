@@ -1,7 +1,7 @@
-import type { ClockKind } from "@raft-stress/harness";
+import type { ClockKind } from "@raft-stress/results";
+import type { Paints } from "./paints.ts";
 import ora, { type Ora } from "ora";
 import { formatElapsed } from "../options/durations.ts";
-import type { Paints } from "../terminal/output.ts";
 import { type ProgressView, remainingMs, totalDone, totalExpected } from "./view.ts";
 
 const maxBarWidth = 40;

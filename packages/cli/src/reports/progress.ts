@@ -1,9 +1,10 @@
+import { createPaints } from "./paints.ts";
 import { formatElapsed } from "../options/durations.ts";
 import type { Options } from "../options/table.ts";
 import { failedParts } from "../results/cases.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import { rowOf, type Tally } from "../results/tally.ts";
-import { createPaints, type Output } from "../terminal/output.ts";
+import type { Output } from "../terminal/output.ts";
 import { type ProgressView, remainingMs, totalDone, totalExpected } from "./view.ts";
 
 /** A progress line is printed when something has changed, but at most this often. */

@@ -1,3 +1,9 @@
+import type { Options } from "../options/table.ts";
+import type { Output } from "../terminal/output.ts";
+import { deletedMeanwhile } from "../terminal/unwritten-files.ts";
+import { finalStatus } from "../terminal/unwritten-files.ts";
+import { markUnwritten } from "../terminal/unwritten-files.ts";
+import { unwrittenSentences } from "../terminal/unwritten-files.ts";
 import { closeSync, constants, fstatSync, openSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { truncateAppended } from "@raft-stress/engine/run/log-limit";
@@ -9,16 +15,9 @@ import {
   type ReportOptions,
 } from "../options/report-names.ts";
 import type { Tally } from "../results/tally.ts";
-import type { OpenRequest } from "../running/request.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
 import { makeDirectory } from "../terminal/directory.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
-import {
-  deletedMeanwhile,
-  finalStatus,
-  markUnwritten,
-  unwrittenSentences,
-} from "../terminal/output.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 import { noteReports, setPartialReport, wantsGithub } from "./early-end.ts";
 import { summaryLine } from "./json-lines.ts";
@@ -156,7 +155,7 @@ export async function writeReports(
   report: Report,
   tally: Tally,
   ending: ClosingOptions,
-  { options, output }: Pick<OpenRequest, "options" | "output">,
+  { options, output }: { readonly options: Options; readonly output: Output },
   files: ReportFiles,
   print: () => Promise<void>,
 ): Promise<void> {

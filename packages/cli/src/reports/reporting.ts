@@ -1,20 +1,29 @@
+import type { Output } from "../terminal/output.ts";
+import type { RunListener } from "../running/reporter.ts";
+import { dropUnrecordedRuns } from "./resumed-json.ts";
+import { openReportFiles } from "./report-files.ts";
+import { pageWriter } from "../reporter/page.ts";
+import type { Ending } from "../running/reporter.ts";
+import { suggestNextCommand } from "./suggestions.ts";
+import { withCommand } from "./suggestions.ts";
+import { subjectTypeOf } from "../subjects/choose.ts";
+import type { Options } from "../options/table.ts";
+import type { PageWriter } from "../reporter/page.ts";
+import { createPaints } from "./paints.ts";
+import { isAdversarial } from "../options/settings.ts";
 import type { Report, Row } from "@raft-stress/report";
 import { runsOfEach } from "../jobs/select.ts";
 import { formatDuration } from "../options/durations.ts";
 import { formatShard } from "../options/shard.ts";
-import { isAdversarial, isExternal } from "../options/table.ts";
 import { withSkippedFaultTests } from "../results/fault-tests.ts";
-import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
-import type { EndReason, RunFinished } from "../results/run-result.ts";
-import { count, type Tally } from "../results/tally.ts";
+import type { RunFinished } from "../results/run-result.ts";
+import type { Tally } from "../results/tally.ts";
 import type { Command } from "../running/command.ts";
 import type { CommandGoal } from "../running/goal.ts";
-import { hasEarlierControl, type OpenRequest, type Session } from "../running/request.ts";
+import { hasEarlierControl, type Session } from "../running/request.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
-import type { FinishedCommand, Subject } from "../running/subject.ts";
 import type { Backend } from "../running/suite.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
-import { createPaints } from "../terminal/output.ts";
 import { namesOf, textWidth, wrap } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 import { runLine, startLine } from "./json-lines.ts";
@@ -23,38 +32,21 @@ import { failureLine, progressKind, startProgress } from "./progress.ts";
 import { reportOf } from "./report.ts";
 import { keepRunsOnError, type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
 import { resultOf } from "./result.ts";
-import type { RunRecorder } from "./run-recorder.ts";
 import { maxRows } from "./shown-rows.ts";
 import { tableRows } from "./test-reports.ts";
 import { totalExpected } from "./view.ts";
-import { withRunInWarnings } from "./warnings.ts";
-
-/** Prints and stores the results of the runs, except their logs. */
-export type Reporting = ReturnType<typeof startReporting>;
-
-type Ending = Pick<
-  ClosingOptions,
-  "explained" | "packageDirectory" | "historyReport" | "unreachedCode" | "unmet" | "status"
->;
 
 /** With --loop, minimum number of real milliseconds between two tables. */
 const roundTableEveryMs = 5_000;
 
-export function suggestNextCommand({ suggest }: Subject, session: FinishedCommand, tally: Tally) {
-  const { iter, clock, loop, seed, shard } = session.options;
-  const isReplay = seed !== undefined && iter === 1;
-  const fallbacks = lostCheckCounts(tally)?.["the virtual clock"];
-  const isRealTime = clock === "real" || fallbacks === tally.passed + tally.failed;
-  return isRealTime || loop || shard || isReplay ? undefined : suggest?.(session, tally);
-}
-
-/** Prints the header and starts the progress display. */
-export function startReporting(
-  { subject, session, goal, tally, order, backend, known, logs }: Command,
-  files: ReportFiles,
-  record: RunRecorder,
-) {
-  const { options, output, request, acceptance } = session;
+/** Opens the reports, prints the header and starts the progress display. */
+export function startReporting(command: Command, output: Output): RunListener {
+  const { subject, session, goal, tally, order, backend, known, logs } = command;
+  const { options, request, acceptance } = session;
+  const context = { options, output };
+  dropUnrecordedRuns(session);
+  const files = openReportFiles(options, output.printReport);
+  const writePage = pageWriter(command);
   const deletedTestEntries = subject.entriesOfDeletedTests?.(session);
   const paint = createPaints(output.colour.print);
   const width = textWidth(output.columns);
@@ -78,7 +70,8 @@ export function startReporting(
   const isOnlyRun = totalExpected(view) === 1 && !options.loop;
   const newCauses = new NewCauses(tally);
   let failureLines = 0;
-  const announceFailure = (run: RunFinished) => {
+  const onFailure = (run: RunFinished) => {
+    if (options.quiet) return;
     const failures = known.unaccepted(run.test, run.result);
     const causeLines = newCauses.add(failures, output.columns);
     if (keepsCausesVisible && causeLines.length === 0) return;
@@ -94,9 +87,8 @@ export function startReporting(
   let runsEndedMs = 0;
   let tableMs = startedMs;
   const suggests = !options.quiet && request.fixVerdicts === undefined;
-  const endingOf = (reason: EndReason, outcome: Ending) => ({
+  const endingOf = (outcome: Ending) => ({
     ...outcome,
-    reason,
     wallSeconds: runsEndedMs / 1000,
     goal,
     skippedInvariants: options.skipInvariants,
@@ -109,76 +101,71 @@ export function startReporting(
     resultDirectories: logs.isCreated ? [logs.directory] : [],
     hasEarlierControl: hasEarlierControl(session),
     fixVerdicts: request.fixVerdicts?.(),
-    next: reason === "done" && suggests ? suggestNextCommand(subject, session, tally) : undefined,
-    forGap: suggests ? subject.suggestForGap?.(session, tally.facts) : undefined,
+    next: suggests && outcome.reason === "done" ? suggestNextCommand(subject, session, tally) : undefined,
+    forGap: suggests ? withCommand(subject.suggestForGap?.(session, tally.facts), options) : undefined,
     replayCommand: backend.replayCommand,
   });
   const endingAfter = (error: UnmetRequirement) =>
-    withLayout(endingOf("interrupted", { unmet: [error], status: error.status }), session);
+    withLayout(endingOf({ reason: "interrupted", unmet: [error], status: error.status }), context);
   void keepRunsOnError(tally, endingAfter, files);
   return {
-    onRun(run: RunFinished) {
-      const result = known.groupByPattern(run.test, run.result);
-      count(tally, { ...run, result: withRunInWarnings(result, run.log, backend) });
-      const isAccepted = run.result.outcome !== "pass" && known.isAccepted(run.test, run.result);
-      if (run.result.outcome !== "pass") known.addCode(run.test, result, tally.tests[run.test]!);
+    onRun(run, isAccepted) {
       comment = request.comment?.(run, backend.origin) ?? comment;
-      const doubt = request.doubt?.(run.result, backend.origin);
-      if (doubt) tally.facts.add({ kind: "note", qualifies: "limits", text: doubt });
       const { job, outcome, failure } = run.result;
       const replay =
         outcome === "pass"
           ? undefined
           : (failure?.proof?.command ?? backend.replayCommand(job.test, job.seed, run.log));
       files.json?.write(runLine({ ...run, isAccepted, replay }));
-      // The JSON line is written first: after a kill, --resume can remove a line, but not add one.
-      record.add(run);
-      if (outcome !== "pass" && !isAccepted && !options.quiet) announceFailure(run);
     },
+    onFailure,
     onRound() {
       if (keepsCausesVisible && !newCauses.isEmpty) return;
       if (performance.now() - tableMs < roundTableEveryMs) return;
       tableMs = performance.now();
-      void printRows(tableRows(tally, { ...options, goal }), session);
+      void printRows(tableRows(tally, { ...options, goal }), context);
     },
-    stopProgress() {
+    onRunsEnded() {
       // The time for explaining failures does not count.
       runsEndedMs = view.elapsedMs();
       stopProgress();
     },
     /** Writes preliminary reports, which `finish` replaces. */
-    async writeDrafts(reason: EndReason, outcome: Ending, writePage?: PageWriter) {
-      if (!files.junit && !files.summary && !writePage) return;
-      const ending = withLayout(endingOf(reason, outcome), session);
+    async onExplaining(outcome) {
+      const { hasLongRuns } = subjectTypeOf(options);
+      if (!files.junit && !files.summary && !hasLongRuns) return;
+      const ending = withLayout(endingOf(outcome), context);
       const report = reportOf(tally, ending);
       await writeDrafts(report, tally, ending, files);
-      await writePage?.(report, ending);
+      if (hasLongRuns) await writePage(report, ending);
+    },
+    onExplainingAfterSignal() {
+      // The next line overwrites the ^C that the terminal has echoed.
+      if (process.stderr.isTTY) process.stderr.write("\r");
+      if (!options.quiet)
+        output.notify("raft-stress: explaining the failures; press Ctrl-C again to exit now ...");
     },
     /** Prints the table and the failures early, so that they can be read while the page is made. */
-    async printCauses(reason: EndReason, outcome: Ending) {
+    async onExplained(outcome) {
       if (hasPrintedCauses) return;
       hasPrintedCauses = true;
-      const ending = withLayout(endingOf(reason, outcome), session);
+      const ending = withLayout(endingOf(outcome), context);
       const shown = withSkippedFaultTests(tally, options.shard !== undefined);
       const report = reportOf(shown, ending);
-      await printTable(report, ending, session, comment);
+      await printTable(report, ending, context, comment);
       const { causeLines } = await import("./cause-lines.ts");
       output.print(causeLines(report, ending, paint).join("\n"));
     },
     /** Prints the table and the lines below it. */
-    async finish(reason: EndReason, outcome: Ending, writePage: PageWriter) {
-      record.end();
-      const results = { ...endingOf(reason, outcome), hasPrintedCauses };
-      await printResults(tally, results, session, { files, writePage }, comment);
+    async finish(outcome) {
+      const results = { ...endingOf(outcome), hasPrintedCauses };
+      await printResults(tally, results, context, { files, writePage }, comment);
     },
   };
 }
 
-/** Returns the path of the page, if there is one. */
-export type PageWriter = (report: Report, ending: ClosingOptions) => Promise<string | undefined>;
-
 type Results = Omit<ClosingOptions, "clock" | "stats" | "width">;
-type PrintContext = Pick<OpenRequest, "options" | "output">;
+type PrintContext = { readonly options: Options; readonly output: Output };
 
 /** Writes the reports, and prints a first line, the table and the lines below it. */
 export async function printResults(
@@ -242,6 +229,7 @@ function header(
   backend: Backend,
 ): string {
   const { loop, growth, shard, workers, for: forMs } = options;
+  const type = subjectTypeOf(options);
   const rounds = loop ? `, multiplied by ${growth} in each round` : "";
   return [
     `${namesOf(tests)} × ${runsOfEach(tests, iterations)}${rounds}`,
@@ -250,9 +238,9 @@ function header(
     ...(workers === 1 ? [] : [`${workers} at a time`]),
     ...(maxWorkers === undefined ? [] : [`up to ${maxWorkers} at a time`]),
     // Only an unusual clock is shown: external tests normally use the real one.
-    ...(isExternal(options) === (clock === "virtual") ? [`${clock} clock`] : []),
-    ...(isAdversarial(options) ? ["adversarial scheduling"] : []),
-    ...(options.race && options.go !== undefined ? detectorText(tests, backend) : []),
+    ...(type.usesProcesses === (clock === "virtual") ? [`${clock} clock`] : []),
+    ...(isAdversarial(options, type) ? ["adversarial scheduling"] : []),
+    ...(options.race && type.race === "detector" ? detectorText(tests, backend) : []),
     ...(forMs === undefined ? [] : [`for ${formatDuration(forMs)}`]),
     `seed ${seed}`,
   ].join(" · ");

@@ -1,9 +1,9 @@
 // Words the result of a command, so that no report can disagree with its exit status.
+import { finalStatus } from "../terminal/unwritten-files.ts";
 import type { Result } from "@raft-stress/report";
 import { hasFailed, type Tally } from "../results/tally.ts";
 import { exitStatus } from "../running/conclusion.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
-import { finalStatus } from "../terminal/output.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 import { summarySentence } from "./remarks.ts";
 

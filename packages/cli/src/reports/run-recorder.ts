@@ -1,8 +1,9 @@
+import { markUnwritten } from "../terminal/unwritten-files.ts";
+import { ownVersion } from "../installation.ts";
 import { statSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { ShardedCommand } from "@raft-stress/results/stored";
 import type { RunsBefore } from "../jobs/order.ts";
-import { ownVersion, programCommand } from "../options/invocation.ts";
 import type { Shard } from "../options/shard.ts";
 import { DiskReserve, isDiskFull } from "../results/disk-reserve.ts";
 import { noteResults } from "../results/local-notes.ts";
@@ -19,7 +20,6 @@ import { causesOf, hasFailed } from "../results/tally.ts";
 import type { TestedCode } from "../results/tested-files.ts";
 import type { Command } from "../running/command.ts";
 import type { Backend } from "../running/suite.ts";
-import { markUnwritten } from "../terminal/output.ts";
 
 /**
  * The finished iterations of a test: all below `next` except the `missing` ones. These are few,
@@ -152,7 +152,7 @@ function shardedCommand(command: Command, shard: Shard, reason?: EndReason): Sha
   return {
     shard,
     version: ownVersion(),
-    program: programCommand(),
+    program: session.commandLine.format(),
     directory: logs.directory,
     cwd: process.cwd(),
     ...tested,

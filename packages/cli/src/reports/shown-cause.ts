@@ -1,11 +1,11 @@
 // Decides what to show for a cause, without repeating anything. The terminal output and report.html
 // both use it.
 
+import type { ClockKind } from "@raft-stress/results";
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
 import { replicaCheck } from "@raft-stress/checks/replicas";
 import { mayBeIdle } from "@raft-stress/go/diagnose";
-import type { ClockKind } from "@raft-stress/harness";
 import {
   explainingSteps,
   findingOf,

@@ -1,6 +1,6 @@
 // Words how many runs a command has made, and what they show.
+import type { RateClaim } from "../settings/settings.ts";
 import { pluralise } from "@raft-stress/results";
-import type { RateClaim } from "../options/spec.ts";
 import { invariantUsage } from "../results/qualifications/invariants.ts";
 import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import { confidence, formatPercent, rateBoundAfterCleanRuns } from "../results/statistics.ts";

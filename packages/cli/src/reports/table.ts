@@ -1,8 +1,9 @@
+import { subjectTypeOf } from "../subjects/choose.ts";
+import type { Paints } from "./paints.ts";
 import { stripVTControlCharacters } from "node:util";
 import type { Figure, Row } from "@raft-stress/report";
 import Table from "cli-table3";
-import { isExternal, type Options } from "../options/table.ts";
-import type { Paints } from "../terminal/output.ts";
+import type { Options } from "../options/table.ts";
 import { wrap } from "../terminal/text.ts";
 
 export interface TableOptions extends Pick<Options, "clock" | "exec" | "go" | "stats" | "timing"> {
@@ -52,7 +53,7 @@ export function renderTable(all: readonly Row[], options: TableOptions, paint: P
     all.some(({ flaky }) => flaky) ? [...countColumns, flakyColumn] : countColumns,
     ...(options.timing ? [timingColumns(options)] : []),
     ...(options.stats ? [statsColumns] : []),
-    ...(options.stats && isExternal(options) ? [labColumns(rows)] : []),
+    ...(options.stats && subjectTypeOf(options).usesProcesses ? [labColumns(rows)] : []),
   ];
   const whole = drawTable(rows, [name, ...groups.flat()], paint);
   if (fits(whole)) return whole;
@@ -153,7 +154,7 @@ function paintName(row: Row, width: number, paint: Paints): string {
 
 function timingColumns(options: TableOptions): readonly Column[] {
   // Runs on the virtual clock take about a millisecond, so they need more decimals.
-  const decimals = options.clock === "virtual" ? 4 : isExternal(options) ? 3 : 2;
+  const decimals = options.clock === "virtual" ? 4 : subjectTypeOf(options).usesProcesses ? 3 : 2;
   return [
     { heading: "Real Time", cell: ({ figures }) => meanAndDeviation(figures.real, decimals) },
     { heading: "User Time", cell: ({ figures }) => meanAndDeviation(figures.user, decimals) },

@@ -11,13 +11,14 @@ export interface FoundShard extends ShardRecord {
 /** Throws UserError if a directory is no shard, or if a report would replace a shard's results. */
 export function readShards(
   directories: readonly string[],
+  program: string,
   notify: (line: string) => void,
 ): readonly FoundShard[] {
   // A second `merge *` also matches the directory that the first one has made.
   const ignored = directories.every(isFromMerge) ? [] : directories.filter(isFromMerge);
   for (const directory of ignored)
     notify(`raft-stress: merge: ignoring '${directory}', which an earlier merge has written`);
-  return directories.filter((each) => !ignored.includes(each)).map(read);
+  return directories.filter((each) => !ignored.includes(each)).map((each) => read(each, program));
 }
 
 export function isFromMerge(directory: string): boolean {
@@ -29,8 +30,8 @@ export function isFromMerge(directory: string): boolean {
   return names.length === 1;
 }
 
-function read(directory: string): FoundShard {
-  const shard = readShard(directory);
+function read(directory: string, program: string): FoundShard {
+  const shard = readShard(directory, program);
   if (!shard)
     throw new UserError(`merge: '${directory}' does not contain the results of a --shard command`);
   return { ...shard, directory };

@@ -1,5 +1,6 @@
 // Remembers paths on this machine between commands, so that stored files need not contain them.
 // The notes are in the user's cache, so any of them may be missing.
+import { nearestConfig } from "../settings/config-location.ts";
 import { constants, mkdirSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { writeAtomically } from "@raft-stress/system/atomic-write";
@@ -8,7 +9,6 @@ import { trimCache, userCache } from "@raft-stress/system/cache";
 import { isAccessible, readOrEmpty } from "@raft-stress/system/files";
 import { hexHash } from "@raft-stress/system/hash";
 import { withParents } from "@raft-stress/system/paths";
-import { nearestConfig } from "../options/config-file.ts";
 import { checkoutOf } from "../terminal/checkout.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import { directoriesUpToRoot } from "./fingerprint/project.ts";

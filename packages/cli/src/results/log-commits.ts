@@ -1,9 +1,9 @@
 // Finds the commit for the header of a log. Git is asked only when the first log is written, so a
 // command that passes starts no process for it.
+import type { CodePaths } from "../settings/subject-type.ts";
 import { statSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { isBelow } from "@raft-stress/system/paths";
-import type { Options } from "../options/table.ts";
 import { checkoutOf } from "../terminal/checkout.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import { askGit } from "../terminal/git.ts";
@@ -16,11 +16,6 @@ export interface LoggedCommit {
   readonly untrackedFile?: string | undefined;
 }
 
-/** Returns the path whose repository has the tested code; undefined if all of it is built in. */
-export function codePath({ raft, kv, go, tests, exec }: Partial<Options>): string | undefined {
-  return exec === undefined ? (raft ?? kv ?? go ?? tests?.[0]) : ".";
-}
-
 let startMs = Date.now();
 /** A suite of logs may test several repositories. */
 const byPath = new Map<string, LoggedCommit | undefined>();
@@ -31,16 +26,13 @@ export function resetCommits(nowMs = Date.now()): void {
   byPath.clear();
 }
 
-/** The paths in `options` are relative to `directory`. Returns undefined without Git. */
-export function commitForLog(
-  options: Partial<Options>,
-  directory: string,
-): LoggedCommit | undefined {
-  const given = codePath(options);
-  if (given === undefined) return undefined;
-  const path = resolve(directory, given);
-  if (!byPath.has(path))
-    byPath.set(path, findCommit(checkoutOf(path), namedFiles(options, directory)));
+/** The paths in `code` are relative to `directory`. Returns undefined without Git. */
+export function commitForLog(code: CodePaths, directory: string): LoggedCommit | undefined {
+  if (code.path === undefined) return undefined;
+  const path = resolve(directory, code.path);
+  // Only these count if they are untracked, because logs and other output usually are.
+  const files = code.files.map((name) => resolve(directory, name));
+  if (!byPath.has(path)) byPath.set(path, findCommit(checkoutOf(path), files));
   return byPath.get(path);
 }
 
@@ -64,12 +56,6 @@ function findCommit(root: string | undefined, files: readonly string[]): LoggedC
 /** Reports whether tracked files differ from HEAD. */
 export function hasChanges(root: string): boolean {
   return askGit(root, "status", "--porcelain", "--untracked-files=no") !== "";
-}
-
-/** Only these count if they are untracked, because logs and other output usually are. */
-function namedFiles({ raft, kv, go, tests = [] }: Partial<Options>, directory: string) {
-  const names = [raft, kv, go && join(go, "*.go"), ...tests];
-  return names.flatMap((name) => (name ? resolve(directory, name) : []));
 }
 
 function firstUntracked(root: string, files: readonly string[]): string | undefined {

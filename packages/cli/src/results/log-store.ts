@@ -1,3 +1,5 @@
+import { deletedMeanwhile } from "../terminal/unwritten-files.ts";
+import { markUnwritten } from "../terminal/unwritten-files.ts";
 import {
   accessSync,
   appendFileSync,
@@ -14,7 +16,6 @@ import {
 import { join } from "node:path";
 import { makeDirectory, nearestExisting } from "../terminal/directory.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
-import { deletedMeanwhile, markUnwritten } from "../terminal/output.ts";
 import { internalFile, isTaken } from "../terminal/own-files.ts";
 import { takeLock } from "../terminal/process-lock.ts";
 
@@ -187,3 +188,6 @@ function fillLog(path: string, text: string, bodyFile: string | undefined): void
     throw error;
   }
 }
+
+/** The file name for `{junit}`. A printed command puts the file into the output directory. */
+export const reportName = "junit-report.xml";

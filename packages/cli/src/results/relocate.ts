@@ -1,21 +1,18 @@
 // Corrects the paths and commands of a shard, whose directory may come from another machine.
 
+import { reportName } from "./log-store.ts";
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import type { ShardedCommand } from "@raft-stress/results/stored";
-import { programCommand } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
-
-/** The file name for `{junit}`. A printed command puts the file into the output directory. */
-export const reportName = "junit-report.xml";
 
 const commandFields = ["command", "goOn", "replay", "text"];
 const wordPattern = /(?:'[^'\n]*'|"[^"\n]*"|[^\s()])+/g;
 
-/** Returns a copy of a shard's record that works from the current directory. */
+/** Returns a copy of a shard's record that works here, with this program. */
 export function relocated<
   T extends { plan: Pick<ShardedCommand, "program" | "cwd" | "directory"> },
->(record: T, directory: string): T {
+>(record: T, directory: string, localProgram: string): T {
   const { program, cwd = ".", directory: shardDirectory } = record.plan;
   const movedPaths = new Map<string, string>();
   for (const name of readdirSync(directory)) {
@@ -25,7 +22,6 @@ export function relocated<
       shellWord(resolve(directory, name)),
     );
   }
-  const localProgram = programCommand();
   const hasCheckout = existsSync(cwd);
   // The shard's checkout corresponds to the current directory, unless it exists here too.
   const movedWord = (word: string) =>

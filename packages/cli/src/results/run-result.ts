@@ -1,5 +1,6 @@
-import type { CodeBlock, Variation } from "@raft-stress/go";
-import type { IterationResult } from "@raft-stress/harness";
+import type { RunVariation } from "@raft-stress/results/variation";
+import type { IterationResult } from "@raft-stress/results";
+import type { CodeBlock } from "@raft-stress/results";
 import type { BranchTrace, RunFailure } from "@raft-stress/results";
 import type { CommandFact, RunEvidence } from "@raft-stress/results/facts";
 import type { LogContent } from "./log-store.ts";
@@ -98,7 +99,7 @@ export interface RunResult
   /** Whether its seed was chosen, perhaps because it fails. It then belongs to no control. */
   readonly isChosen?: boolean;
   /** What an experiment has changed in this run of a Go test. */
-  readonly variation?: Variation;
+  readonly variation?: RunVariation;
   /** Short hashes of the user's variables that a Go test has read, by name. */
   readonly variableHashes?: Readonly<Record<string, string>> | undefined;
   /** The user's code that was executed so far in this run's batch; only for --coverage. */

@@ -1,4 +1,6 @@
 // Reads and writes runs.json, and converts between its records and the tally.
+import { markUnwritten } from "../terminal/unwritten-files.ts";
+import type { Settings } from "../settings/settings.ts";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { coverageKeys, invariantKeys } from "@raft-stress/results";
@@ -18,9 +20,7 @@ import { attempt } from "@raft-stress/system/attempt";
 import type { RunsBefore } from "../jobs/order.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import { formatShard, type Shard } from "../options/shard.ts";
-import type { Options } from "../options/table.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
-import { markUnwritten } from "../terminal/output.ts";
 import { checkReplaceable, internalFile, replaceOwnFile } from "../terminal/own-files.ts";
 import { otherHolderOf } from "../terminal/process-lock.ts";
 import { parseJson, readText } from "../terminal/text-file.ts";
@@ -49,7 +49,7 @@ export interface EarlierRuns extends TestedCode {
   readonly seed: string | undefined;
   /** The hash of the code in the latest runs, and their settings; undefined if unknown. */
   readonly codeHash: string | undefined;
-  readonly options?: Partial<Options> | undefined;
+  readonly options?: Partial<Settings> | undefined;
   readonly tally: Tally;
   /** The finished iterations of each test. */
   readonly before: readonly RunsBefore[];
@@ -68,10 +68,10 @@ export interface ShardRecord extends EarlierRuns {
 }
 
 /** Reads the runs of a command with --shard. Returns undefined if there are none. */
-export function readShard(directory: string): ShardRecord | undefined {
+export function readShard(directory: string, program: string): ShardRecord | undefined {
   const stored = readRecord(directory);
   if (stored?.plan === undefined) return undefined;
-  const record = relocated({ ...stored, plan: stored.plan }, directory);
+  const record = relocated({ ...stored, plan: stored.plan }, directory, program);
   const { plan, seed } = record;
   return { ...restoreRuns(record, plan.tests), plan, seed };
 }
@@ -100,7 +100,7 @@ function resultsOf(record: StoredRuns) {
     return restoreTest({ ...unknown, name, prefix, module, package: test.package }, test);
   });
   const { subject, seed, plan, replayOf, accepted } = record;
-  const options: Partial<Options> | undefined = record.options;
+  const options: Partial<Settings> | undefined = record.options;
   const facts = record.facts ?? [];
   const command = { options, replayOf, accepted, testedAs: plan?.testedAs, cwd: plan?.cwd };
   return { subject, seed, shard: plan?.shard, tests, facts, ...command };

@@ -1,7 +1,7 @@
 // The state of a search is kept next to a log, as compressed JSON.
+import { markUnwritten } from "../terminal/unwritten-files.ts";
 import { readFileSync } from "node:fs";
 import { constants, gunzipSync, gzipSync } from "node:zlib";
-import { markUnwritten } from "../terminal/output.ts";
 import { replaceOwnFile } from "../terminal/own-files.ts";
 
 export interface SearchFile {

@@ -1,3 +1,4 @@
+import type { Settings } from "../settings/settings.ts";
 import type { RunOrder } from "../jobs/order.ts";
 import type { KnownCauses } from "../results/accepted/known-causes.ts";
 import type { LogStore } from "../results/log-store.ts";
@@ -11,6 +12,8 @@ import type { Backend } from "./suite.ts";
 /** The components of a command that executes runs. */
 export interface Command {
   readonly subject: Subject;
+  /** The rows of a replay may have other subjects than the whole command. */
+  loadSubject(settings: Partial<Settings>): Promise<Subject>;
   readonly session: Session;
   readonly goal: CommandGoal;
   readonly tally: Tally;

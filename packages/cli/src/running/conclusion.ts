@@ -2,7 +2,8 @@
 // only what runs.json records, so a single command, merged shards and a resumed command all get the
 // same status.
 
-import { formatSlowLines, parseSlowLines } from "@raft-stress/engine/run/variation";
+import { formatSlowLines } from "@raft-stress/results/variation";
+import { parseSlowLines } from "@raft-stress/results/variation";
 import { distinct, qualificationKinds } from "@raft-stress/results/facts";
 import { neverPassing } from "../results/accepted/never-passing.ts";
 import { withSkippedFaultTests } from "../results/fault-tests.ts";

@@ -1,4 +1,5 @@
-import type { OptionalMethod, RunSettings } from "@raft-stress/harness";
+import type { BasicRunSettings } from "@raft-stress/results";
+import type { OptionalMethod } from "@raft-stress/results";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import type { Scope } from "@raft-stress/timeline";
@@ -13,7 +14,7 @@ export interface Batch {
   readonly areRunsFew?: boolean;
   /** For each test, how many more failures are allowed before its remaining runs are skipped. */
   readonly failuresLeft?: Readonly<Record<string, number>>;
-  readonly settings?: Partial<RunSettings>;
+  readonly settings?: Partial<BasicRunSettings>;
   /** Records this part of the timelines. Only the executors of TypeScript support this. */
   readonly scope?: Scope;
   /** Gives each result its `branches`. Only the executors of TypeScript support this. */

@@ -1,6 +1,7 @@
+import type { SubjectType } from "../settings/subject-type.ts";
+import type { Settings } from "../settings/settings.ts";
+import type { RateClaim } from "../settings/settings.ts";
 import { runTimeoutMs } from "../options/settings.ts";
-import type { RateClaim } from "../options/spec.ts";
-import type { Options } from "../options/table.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import type { Tally, TestTally } from "../results/tally.ts";
 
@@ -16,14 +17,18 @@ export interface CommandGoal {
   readonly timeoutMs: number;
 }
 
-export function goalOf(options: Options): CommandGoal {
-  const { until, require, failFast, maxFailures, iter } = options;
+/** With --until, exactly as many clean runs as are needed to establish the claim. */
+export function iterationsOf({ until, iter }: Settings): number {
+  return until ? runsNeeded(until.rate, until.confidence) : iter;
+}
+
+export function goalOf(options: Settings, type: SubjectType): CommandGoal {
+  const { until, require, failFast, maxFailures } = options;
   return {
-    // With --until, exactly as many clean runs as are needed to establish the claim.
-    iterations: until ? runsNeeded(until.rate, until.confidence) : iter,
+    iterations: iterationsOf(options),
     maxFailures: until || failFast ? 1 : maxFailures,
     evidence: require ?? until,
-    timeoutMs: runTimeoutMs(options),
+    timeoutMs: runTimeoutMs(options, type),
   };
 }
 

@@ -1,34 +1,35 @@
-import { join } from "node:path";
+import { variationOf } from "@raft-stress/results/variation";
+import type { Frontend } from "./frontend.ts";
+import type { SubjectType } from "../settings/subject-type.ts";
+import { iterationsOf } from "./goal.ts";
+import { resolve } from "node:path";
+import { isAdversarial } from "../options/settings.ts";
 import { formatSeed, parseSeed } from "@raft-stress/results";
 import { Facts } from "@raft-stress/results/facts";
 import { forgetVariables } from "@raft-stress/results/secrets";
-import { formatSizes, runsOfEach, type TestInfo } from "../jobs/select.ts";
-import { checkDistinctFiles, checkReportFiles } from "../options/report-names.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import { runSettings } from "../options/settings.ts";
 import { type Range, rangesOf } from "../options/shard.ts";
-import { isAdversarial, variationOf } from "../options/table.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import { resetCommits } from "../results/log-commits.ts";
 import { checkWritable } from "../results/log-store.ts";
 import type { EarlierRuns } from "../results/runs-record.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
-import { createOutput } from "../terminal/output.ts";
-import { goalOf } from "./goal.ts";
 import { type OpenRequest, reportNotice, type Session, type SessionRequest } from "./request.ts";
 import { usableMachine, workersFor } from "./usable-machine.ts";
 
-const adversarial = "adversarial scheduling";
-
 /** Checks the options of a request. Throws UserError. */
-export async function openRequest(request: SessionRequest): Promise<OpenRequest> {
+export async function openRequest(
+  request: SessionRequest,
+  { commandLine, output }: Frontend,
+): Promise<OpenRequest> {
   const { options } = request;
+  const type = commandLine.subjectTypeOf(options);
   resetCommits();
   forgetVariables();
-  const output = createOutput(options, checkReportFiles(options));
-  const settings = runSettings(options, process.env.RAFT_LOG);
+  const settings = runSettings(options, type, process.env.RAFT_LOG);
   const directory = options.output ?? options.resume;
   if (directory !== undefined) checkWritable(directory);
-  checkDistinctFiles(options, directory && join(directory, "runs.json"));
   if (directory !== undefined && options.shard && !options.dryRun)
     (await import("../results/runs-record.ts")).supersedeShard(directory);
   if (options.history !== undefined)
@@ -44,7 +45,7 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
     if (facts.add({ ...fact, text, runs: 0 })) output.notify(`raft-stress: ${text}`);
   };
   for (const notice of request.notices ?? []) reportNotice({ warn, output }, notice);
-  const acceptance = FailureAcceptance.of(options);
+  const acceptance = FailureAcceptance.of(options.accepted, type.codeOf(options));
   const { plan, slowLines, startTime } = options;
   const [test = ".", ...others] = request.patterns;
   const isOneRun = options.iter === 1 && !!options.seed && !test.startsWith(".") && !others[0];
@@ -57,20 +58,15 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
         "its plan or timing",
     );
   const accepted = isFixCheck ? { trialAcceptance: acceptance } : { acceptance };
-  const maxWorkers = maxWorkersOf(request);
-  return { request, options, output, settings, maxWorkers, facts, warn, ...accepted };
+  const maxWorkers = maxWorkersOf(request, type);
+  const frontend = { commandLine, output };
+  return { ...frontend, request, options, settings, maxWorkers, facts, warn, ...accepted };
 }
 
-function maxWorkersOf({ options, usesMachine }: SessionRequest): number | undefined {
-  const isSimulated = options.clock === "virtual" && options.exec === undefined;
-  if (!usesMachine || !isSimulated) return undefined;
-  const workers = workersFor(options, usableMachine());
+function maxWorkersOf({ options, usesMachine }: SessionRequest, { virtualClock }: SubjectType) {
+  if (!usesMachine || options.clock !== "virtual" || !virtualClock) return undefined;
+  const workers = workersFor(virtualClock.workerNeeds(options), usableMachine());
   return workers > 1 ? workers : undefined;
-}
-
-/** Returns the number of parallel runs, for people. */
-function workersText({ options, maxWorkers }: OpenRequest): string {
-  return `${maxWorkers === undefined ? options.workers : `up to ${maxWorkers}`} at a time`;
 }
 
 /** Adds the tests, the seed and earlier runs to a request. Throws UserError. */
@@ -85,19 +81,19 @@ export async function openSession(
     "../results/runs-record.ts"
   );
   const { shard } = options;
-  // --exec always uses the real clock.
-  const isChosenClock = options.clock === "real" && options.exec === undefined;
+  const type = opened.commandLine.subjectTypeOf(options);
+  const isChosenClock = options.clock === "real" && type.virtualClock !== undefined;
   // Histories store this text as their key, so it cannot name further options.
   const testedAs = [
     subject,
-    ...(isAdversarial(options) ? [adversarial] : []),
+    ...(isAdversarial(options, type) ? ["adversarial scheduling"] : []),
     ...(isChosenClock ? ["real clock"] : []),
     ...(options.testArgs ? [options.testArgs] : []),
     ...Object.values(variationOf(options)).filter((text) => typeof text === "string"),
     ...(options.shuffle ? ["shuffled"] : []),
     ...(options.skipInvariants ? [`without ${options.skipInvariants.join(" and ")}`] : []),
   ].join(", ");
-  const { iterations } = goalOf(options);
+  const iterations = iterationsOf(options);
   const ranges = shard && rangesOf(shard, tests.length, iterations);
   const recorded = readEarlierRuns(options.resume, recordName(testedAs, shard), tests, iterations);
   const directory = options.output ?? options.resume;
@@ -124,8 +120,7 @@ export async function openSession(
       options.history === undefined && shard === undefined
         ? undefined
         : await (await import("../results/history/file.ts")).testedCommit(
-            options,
-            request.directory,
+            resolve(request.directory, type.codeOf(options).implementation ?? "."),
             opened.warn,
           ),
     before: ranges ? skipEarlierShards(ranges, earlier) : earlier,
@@ -144,24 +139,4 @@ function skipEarlierShards(ranges: readonly Range[], earlier: EarlierRuns): Earl
 
 export function randomSeed(): string {
   return Buffer.from(crypto.getRandomValues(new Uint8Array(8))).toString("hex");
-}
-
-/** Prints the tests that would run. Returns the exit status. */
-export function dryRun(session: Session): number {
-  const { options, output, tests, seed, settings, facts } = session;
-  const { iterations } = goalOf(options);
-  const total = tests.reduce((sum, { runs = iterations }) => sum + runs, 0);
-  const all = options.loop ? "then further rounds" : `${total} in all`;
-  output.print(
-    `would execute ${runsOfEach(tests, iterations)} runs of each of these tests, ${all}, ` +
-      `${workersText(session)}, seed ${seed}, ${settings.clock} ` +
-      `clock${isAdversarial(options) ? `, ${adversarial}` : ""}:`,
-  );
-  for (const { name, part, servers, title } of tests) {
-    // Go tests have only a name and possibly a lab part, but no title or cluster size.
-    const size = title === "" || servers === 0 ? "" : `${formatSizes(servers)} servers`;
-    const details = [part, size].filter((text) => text !== "").join(", ");
-    output.print(`${name}${details && ` (${details})`}${title && `: ${title}`}`);
-  }
-  return facts.of("omission").length > 0 ? exitCodes.incomplete : exitCodes.passed;
 }

@@ -1,4 +1,5 @@
 // Keeps the recordings of slow runs on disk, from one question to the next.
+import { builtFile } from "../installation.ts";
 import { lutimesSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
@@ -6,7 +7,6 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { writeAtomically } from "@raft-stress/system/atomic-write";
 import { trimCache, userCache } from "@raft-stress/system/cache";
 import { hexHash } from "@raft-stress/system/hash";
-import { builtFile } from "../bundles.ts";
 
 const maxCacheBytes = 200 * 1024 ** 2;
 

@@ -1,6 +1,6 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
-import type { SwitchedLine } from "@raft-stress/engine/run/switches";
-import type { SlowLine } from "@raft-stress/engine/run/variation";
+import type { SlowLine } from "@raft-stress/results/variation";
+import type { SwitchedLine } from "@raft-stress/results/variation";
 import { type Proof, type RunFailure, storedCauses } from "@raft-stress/results";
 import type { EventWindow, SourceRow, Timeline } from "@raft-stress/timeline";
 import type { ControlRun } from "../results/cause-count.ts";

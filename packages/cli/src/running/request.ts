@@ -1,15 +1,16 @@
-import type { RunSettings } from "@raft-stress/harness";
+import type { BasicRunSettings } from "@raft-stress/results";
+import type { Frontend } from "./frontend.ts";
+import type { Settings } from "../settings/settings.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
+import type { Notice } from "../settings/chosen.ts";
 import type { Facts, QualificationKind } from "@raft-stress/results/facts";
 import type { TestInfo } from "../jobs/select.ts";
-import type { ChosenOptions, Notice } from "../options/applicable.ts";
 import type { Range } from "../options/shard.ts";
-import type { Options } from "../options/table.ts";
 import type { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import type { LogOrigin } from "../results/log-file.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import type { EarlierRuns } from "../results/runs-record.ts";
 import type { Tally } from "../results/tally.ts";
-import type { Output } from "../terminal/output.ts";
 
 /** The outcome of a finished session, for --watch. */
 export interface FinishedSession {
@@ -36,7 +37,7 @@ export interface FixVerdict {
 
 export interface SessionRequest extends Partial<ChosenOptions> {
   readonly patterns: readonly string[];
-  readonly options: Options;
+  readonly options: Settings;
   /** The directory that paths in options are relative to, except --output. */
   readonly directory: string;
   /** For `replay` of an external test, the number of the run; otherwise 0. */
@@ -95,11 +96,10 @@ export interface PackageNames {
 }
 
 /** A request whose options have been validated. */
-export interface OpenRequest {
+export interface OpenRequest extends Frontend {
   readonly request: SessionRequest;
-  readonly options: Options;
-  readonly output: Output;
-  readonly settings: RunSettings;
+  readonly options: Settings;
+  readonly settings: BasicRunSettings;
   /**
    * In a terminal and without -p, the number of simulated runs that may be in progress at a time,
    * if that is more than one. `options.workers` stays 1, so that nothing stored depends on this.

@@ -1,15 +1,16 @@
 // The checks that options request, and the evidence that shows each to have been made.
 
+import type { SubjectType } from "../settings/subject-type.ts";
+import type { Settings } from "../settings/settings.ts";
 import { formatList } from "@raft-stress/results";
 import type { CommandFact, FactOf, Facts } from "@raft-stress/results/facts";
 import { groupBy } from "@raft-stress/system/groups";
-import { namesCode, type Options } from "../options/table.ts";
 
 type Request = FactOf<"requested">;
 
 interface RequestedCheck {
   /** Returns the names for which options request it. Most checks have no name. */
-  namesIn(options: Options): readonly string[];
+  namesIn(options: Settings, type: SubjectType): readonly string[];
   /** Otherwise one run of any test is enough, because it cannot apply to all tests of a package. */
   readonly isForEachTest?: boolean;
   isMade(facts: Facts, request: Request): boolean;
@@ -24,12 +25,12 @@ const inSomeRun = (facts: Facts, { check }: Request) =>
 
 const checks: Readonly<Record<string, RequestedCheck>> = {
   userCode: {
-    namesIn: (options) => when(namesCode(options)),
+    namesIn: (options, { codeOf }) => when(codeOf(options).path !== undefined),
     isMade: (facts) => [...facts].some((it) => it.kind === "finished" && it.code === "user"),
     whyMissing: () => "These tests use only the built-in code: select tests that use yours",
   },
   raceDetector: {
-    namesIn: ({ go, race }) => when(go !== undefined && race),
+    namesIn: ({ race }, type) => when(race && type.race === "detector"),
     isForEachTest: true,
     isMade: (facts, { test, check }) => facts.runsWith("checked", test, check) > 0,
     whyMissing: (tests) =>
@@ -61,9 +62,9 @@ const checks: Readonly<Record<string, RequestedCheck>> = {
 };
 
 /** Returns the facts that record what a test's options request, so that `merge` knows it too. */
-export function requestedChecks(options: Options, test: string): readonly CommandFact[] {
+export function requestedChecks(options: Settings, type: SubjectType, test: string): readonly CommandFact[] {
   return Object.entries(checks).flatMap(([check, { namesIn }]) =>
-    namesIn(options).map((name) => ({ kind: "requested" as const, check, name, test, runs: 0 })),
+    namesIn(options, type).map((name) => ({ kind: "requested" as const, check, name, test, runs: 0 })),
   );
 }
 

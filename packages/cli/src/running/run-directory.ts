@@ -1,3 +1,4 @@
+import type { LeftFile } from "@raft-stress/system/files";
 import {
   existsSync,
   mkdirSync,
@@ -9,7 +10,6 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import type { LeftFile } from "@raft-stress/engine/files/left-files";
 import {
   createTemporaryDirectory,
   removeTemporaryDirectory,

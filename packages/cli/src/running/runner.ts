@@ -1,7 +1,7 @@
+import type { Settings } from "../settings/settings.ts";
 import { formatSeed, type Job, parseSeed, runSeed } from "@raft-stress/results";
 import type { OrderedRun, RunSource } from "../jobs/order.ts";
 import type { TestInfo } from "../jobs/select.ts";
-import type { Options } from "../options/table.ts";
 import type { EndReason, RunFinished, RunResult } from "../results/run-result.ts";
 import { deletedDirectory, isCurrentDirectoryDeleted } from "../terminal/directory.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -18,7 +18,7 @@ interface RunnerOptions {
   /** The command's seed, 16 hexadecimal digits. */
   readonly seed: string;
   readonly options: Partial<
-    Pick<Options, "bail" | "clock" | "for" | "loadLimit" | "loop" | "seed">
+    Pick<Settings, "bail" | "clock" | "for" | "loadLimit" | "loop" | "seed">
   >;
   /** The number of failures of a test after which no more of its runs are started. */
   readonly maxFailures: number | undefined;

@@ -1,15 +1,17 @@
+import type { Frontend } from "./frontend.ts";
+import type { SettingName } from "../settings/settings.ts";
+import type { Notice } from "../settings/chosen.ts";
+import type { Settings } from "../settings/settings.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import type { Proof } from "@raft-stress/results";
 import type { Facts } from "@raft-stress/results/facts";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import type { Scope, Timeline } from "@raft-stress/timeline";
-import type { ChosenOptions } from "../options/applicable.ts";
 import type { DebugOptions } from "../options/break-at.ts";
-import type { Options } from "../options/table.ts";
 import type { LogHeader, LogOrigin } from "../results/log-file.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Hashes } from "../results/tested-files.ts";
-import type { Output } from "../terminal/output.ts";
 import type { OpenRequest, PackageNames, Session, SessionRequest } from "./request.ts";
 import type { Suite } from "./suite.ts";
 
@@ -32,8 +34,10 @@ export interface WatchedFiles {
 export interface Subject {
   /** Loads or compiles the tested code. */
   open(opened: OpenRequest): Promise<Suite>;
-  /** Prints the tests that the request names, or all of them. */
-  list?(request: SessionRequest, output: Output): Promise<void>;
+  /** Lists the tests that the request names, or all of them. */
+  list?(request: SessionRequest, frontend: Frontend): Promise<Listing>;
+  /** Returns the pattern that selects only this test, if its name does not. */
+  patternOf?(test: string): Promise<string>;
   /** Returns the command that is most likely to find a failure after these clean runs. */
   suggest?(session: FinishedCommand, tally: Tally): Suggestion | undefined;
   /** Returns the command that tests something which these runs have not reached. */
@@ -50,14 +54,39 @@ export interface Subject {
   releaseCache?(): Promise<void>;
   /** Returns the accepted failures whose tests no longer exist, if the command can tell. */
   entriesOfDeletedTests?(session: Session): ReadonlySet<AcceptedFailure> | undefined;
-  /** Returns where the code of a log is now, if its directory is gone. */
-  findMoved?(header: LogHeader): string;
+  /** Finds the code of a log on this machine. `given` are the settings that override the log. */
+  locate(header: LogHeader, paths: LogPaths, given: readonly SettingName[]): LocatedCode;
+  /** Returns the tests that start only when that of a log has ended, if they share a process. */
+  testsAfter?(header: LogHeader): ReadonlySet<string>;
   /** Returns --slow-lines with today's line numbers; undefined if one of the lines has changed. */
-  followSlowLines?(options: Options): string | undefined;
+  followSlowLines?(options: Settings): string | undefined;
   /** Returns a variant of a proof's --slow-lines for each line, which gets all of --max-stall. */
-  longestDelays?(options: Partial<Options>, proof: Proof): readonly LongestDelay[];
-  /** Whether shrinking may take minutes, so that report.html is also written before it. */
-  readonly shrinksSlowly?: boolean;
+  longestDelays?(options: Partial<Settings>, proof: Proof): readonly LongestDelay[];
+}
+
+export interface Listing {
+  readonly lines: readonly string[];
+  /** Lines for people only, because scripts read `lines` as the list of default tests. */
+  readonly remarks?: readonly string[];
+}
+
+/** Translates the paths of a log, which may be from another checkout or machine. */
+export interface LogPaths {
+  /**
+   * Returns a path relative to the current directory. By default, any that exists may be the copy
+   * of the original.
+   */
+  find(path: string, mayBeCopy?: (original: string, candidate: string) => boolean): string;
+  /** The directory that corresponds to the one in which the log's command ran. */
+  readonly workingDirectory: string;
+}
+
+export interface LocatedCode {
+  /** The log's settings that have another value here. */
+  readonly settings?: Partial<Settings>;
+  /** Where the runs work, if not in the current directory. */
+  readonly directory?: string;
+  readonly notices?: readonly Notice[];
 }
 
 export interface LongestDelay {
@@ -76,7 +105,9 @@ export type FinishedCommand = Pick<Session, "options" | "request" | "tests">;
 export interface Suggestion {
   /** What the command adds, such as `adversarial scheduling`. */
   readonly why: string;
-  readonly command: string;
+  readonly patterns: readonly string[];
+  /** The settings that differ from those of the finished command. */
+  readonly changes?: Partial<Settings>;
   readonly also?: Suggestion | undefined;
 }
 
@@ -112,10 +143,14 @@ interface Substitute {
 
 export interface Debugging extends DebugOptions {
   readonly request: SessionRequest & ChosenOptions;
+  /** Whether a debugger's client can use the terminal. */
+  readonly isInteractive: boolean;
+  /** Opens a request without running it. `forSteps` drops the settings that only many runs use. */
+  open(request: SessionRequest & ChosenOptions, forSteps?: boolean): Promise<OpenRequest>;
   /** Runs a request as `replay` does. Returns the exit status. */
   replay(request: SessionRequest): Promise<number>;
   /** Prints a run event by event, starting at `first`. Returns the exit status. */
-  printSteps(run: SteppedRun, first: number, output: Output): Promise<number>;
+  printSteps(run: SteppedRun, first: number): Promise<number>;
 }
 
 export type SteppedRun = Pick<RunResult, "failure" | "events"> & { readonly timeline: Timeline };
@@ -128,7 +163,11 @@ export interface Checkout {
   /** Returns the files below `root` that the tests may read, if the sources tell. */
   filesIn?(root: string): readonly string[];
   /** Returns the programs that a run may start from `root`. */
-  programsIn?(root: string, options: Options): Hashes;
+  programsIn?(root: string, options: Settings): Hashes;
+  /** Returns the variables that the runs may read, by what these files below `root` mention. */
+  variablesOf(options: Partial<Settings>, root: string, files: Hashes): Hashes;
+  /** Whether failures have source locations, which are relative to the current directory. */
+  readonly hasLocations?: boolean;
 }
 
 export interface Sources {

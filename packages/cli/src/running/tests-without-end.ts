@@ -1,5 +1,5 @@
 // Finds the selected tests of which no run has reached its end.
-import { selectsSubtests } from "@raft-stress/engine/arguments";
+import { selectsSubtests } from "@raft-stress/results/variation";
 import { declaredSkips, unsupportedTests } from "../results/goals.ts";
 import { hasFailed, type Tally } from "../results/tally.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";

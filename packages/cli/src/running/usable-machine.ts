@@ -1,9 +1,9 @@
 // Decides how many simulated runs a command may execute at a time if the user has not said.
+import type { WorkerNeeds } from "../settings/subject-type.ts";
 import { statfsSync } from "node:fs";
 import { availableParallelism, freemem, tmpdir, totalmem } from "node:os";
 import { posix } from "node:path";
 import { readOrEmpty } from "@raft-stress/system/files";
-import type { Options } from "../options/table.ts";
 
 export interface Machine {
   readonly processors: number;
@@ -14,23 +14,14 @@ export interface Machine {
 
 const gigabyte = 1024 ** 3;
 
-/**
- * The disk space for each Go run. With less, `copyLimitsFor` would copy fewer of the user's files
- * than for a single worker, which could change a result.
- */
-const goDiskBytes = 2 * gigabyte;
-
 /** Returns the number of simulated runs that fit the machine; at least 1. */
 export function workersFor(
-  { go, race }: Pick<Options, "go" | "race">,
+  { memoryGigabytes, diskGigabytes }: WorkerNeeds,
   { processors, memoryBytes, diskBytes }: Machine,
 ): number {
-  const goBytes = race ? 2 * gigabyte : gigabyte;
-  const limits =
-    go === undefined
-      ? [memoryBytes / (gigabyte / 2)]
-      : [memoryBytes / goBytes, diskBytes / goDiskBytes];
-  return Math.max(1, Math.floor(Math.min(processors, ...limits)));
+  const byMemory = memoryBytes / (memoryGigabytes * gigabyte);
+  const byDisk = diskGigabytes === undefined ? Infinity : diskBytes / (diskGigabytes * gigabyte);
+  return Math.max(1, Math.floor(Math.min(processors, byMemory, byDisk)));
 }
 
 /** Returns what this process may use, within the limits of its container. */

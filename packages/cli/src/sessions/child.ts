@@ -1,13 +1,13 @@
 // The main module of the process that `measure` starts.
+import { runRequest } from "../reporter/wiring.ts";
 import { text } from "node:stream/consumers";
 import { describeError } from "../terminal/error-text.ts";
 import { exit } from "../terminal/output.ts";
 import type { ChildSessionRequest } from "./measure.ts";
-import { runTests } from "./run-tests.ts";
 
 async function runRequestedSession(): Promise<number> {
   const request = JSON.parse(await text(process.stdin)) as ChildSessionRequest;
-  return runTests({ ...request, directory: process.cwd(), isMeasurement: true });
+  return runRequest({ ...request, directory: process.cwd(), isMeasurement: true });
 }
 
 runRequestedSession().then(exit, (error: unknown) => {

@@ -32,11 +32,15 @@ export interface Explained {
   readonly signal: AbortSignal;
 }
 
+interface Listeners extends Pick<ExplainOptions, "onReduced" | "onExplained"> {
+  onHurried(): void;
+}
+
 /** Explains the failures as far as the budget and signals allow. */
 export async function explainUntilStopped(
   command: Command,
   interruption: InterruptWatcher,
-  listeners: Pick<ExplainOptions, "onReduced" | "onExplained">,
+  { onHurried, ...listeners }: Listeners,
 ): Promise<Explained> {
   const { options, output } = command.session;
   const isHurried = interruption.exitCode !== undefined;
@@ -53,10 +57,7 @@ export async function explainUntilStopped(
     return explained;
   }
   interruption.onSecondSignal(stop);
-  // The next line overwrites the ^C that the terminal has echoed.
-  if (process.stderr.isTTY) process.stderr.write("\r");
-  if (!options.quiet)
-    output.notify("raft-stress: explaining the failures; press Ctrl-C again to exit now ...");
+  onHurried();
   try {
     await command.backend.executor.abandonRuns?.();
     await work();

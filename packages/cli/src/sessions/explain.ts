@@ -1,5 +1,4 @@
 import { findingOf, type Proof, withFindings } from "@raft-stress/results";
-import { startSearchProgress } from "../reports/search-progress.ts";
 import { failureOf, leadsOf } from "../reports/shown-cause.ts";
 import { isFrequent } from "../results/importance.ts";
 import { withSource } from "../results/source-line.ts";
@@ -149,7 +148,7 @@ class Explainer {
       deadlines,
       provenLines,
       startProgress: (ms) =>
-        startSearchProgress(`shrinking ${job.test}`, ms, session.options, session.output),
+        session.output.startSearch(`shrinking ${job.test}`, ms),
       saveLog: (result) => saveLog(result, name),
     });
     if (provenLines && reduction.type !== "recorded") return { reduced: cause, reduction };

@@ -1,3 +1,4 @@
+import { builtFile } from "../installation.ts";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -33,7 +34,7 @@ export interface NotRun {
   readonly exitCode: ExitCode;
 }
 
-const program = fileURLToPath(new URL("../session.mjs", import.meta.url));
+const program = fileURLToPath(builtFile("cli", "session.mjs"));
 
 /**
  * Runs a session in another process, so that a crash does not affect this one, and returns its

@@ -1,5 +1,4 @@
 // Measures how much injected delay each cause needs. Those that need none are explained first.
-import { startSearchProgress } from "../reports/search-progress.ts";
 import { causesOf } from "../results/tally.ts";
 import type { Budget } from "../running/budget.ts";
 import type { Command } from "../running/command.ts";
@@ -15,7 +14,7 @@ export async function measureNeededDelays(command: Command, budget: Budget): Pro
     // Most causes take a fraction of their share.
     const share = budget.part(Math.min(1, 3 / (causes.length - i + 1)));
     const activity = `shortening the delays of ${job.test}`;
-    const progress = await startSearchProgress(activity, share.ms, session.options, session.output);
+    const progress = await session.output.startSearch(activity, share.ms);
     const run = { ...shortest, job: { ...job, test } };
     const ms = await owner.neededDelayMs(run, text, share).finally(progress.stop);
     for (const count of tally.tests.flatMap((each) => each.causes.get(text) ?? []))

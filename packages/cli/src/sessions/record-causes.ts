@@ -1,7 +1,5 @@
 // Records the runs that a report shows: first for the leads of Go tests, and then for report.html.
-import { replayOfLog } from "../options/invocation.ts";
 import { withTimeline, withWiderCode } from "../reports/page-runs.ts";
-import { startSearchProgress } from "../reports/search-progress.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { causesOf } from "../results/tally.ts";
 import { type Deadlines, moreTimeOption, untilAborted } from "../running/budget.ts";
@@ -10,8 +8,7 @@ import type { Investigation } from "../running/reduction.ts";
 import { isEndingAfterSignal } from "../terminal/interrupt.ts";
 
 async function withProgress<T>({ session }: Command, activity: string, work: () => Promise<T>) {
-  const { options, output } = session;
-  const progress = await startSearchProgress(activity, 0, options, output);
+  const progress = await session.output.startSearch(activity, 0);
   return work().finally(progress.stop);
 }
 
@@ -42,7 +39,8 @@ export async function prepareRecording(
     return page && { ...page, run: named(page.run, fullName) };
   } catch (error) {
     // The verdict is valid without a recording, so the error is only noted.
-    const replay = found.log === undefined ? "a replay with" : replayOfLog(found.log);
+    const { forLog } = command.session.commandLine;
+    const replay = found.log === undefined ? "a replay with" : forLog("replay", found.log);
     const rest = hasResume ? "" : `; for more leads: ${replay} ${moreTimeOption(deadlines)}`;
     const why = isEndingAfterSignal() ? "a signal left no time" : "the budget left no time";
     const note = signal.aborted

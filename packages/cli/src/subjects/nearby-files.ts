@@ -1,10 +1,10 @@
 // Lists the sources in which a command without a subject looks for the user's code.
+import { isSharedDirectory } from "../settings/config-location.ts";
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { entriesIn, readOrEmpty } from "@raft-stress/system/files";
 import { isBelow, withParents } from "@raft-stress/system/paths";
-import { isSharedDirectory } from "../options/config-paths.ts";
 import { labDirectories } from "../options/go-paths.ts";
 import { directoriesUpToRoot } from "../results/fingerprint/project.ts";
 

@@ -1,9 +1,9 @@
 // Finds the pages of the manual, which every kind of installation contains.
+import { packageRoot } from "../installation.ts";
 import { readdirSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isFile } from "@raft-stress/system/files";
-import { packageRoot } from "../bundles.ts";
 
 const root = fileURLToPath(packageRoot);
 

@@ -1,8 +1,8 @@
 // Lays out a page of the manual for a terminal. marked parses it, and wrap-ansi breaks its lines.
+import type { Paints } from "../reports/paints.ts";
 import { stripVTControlCharacters } from "node:util";
 import { lexer, type MarkedToken, type Token, type Tokens } from "marked";
 import wrapAnsi from "wrap-ansi";
-import type { Paints } from "./output.ts";
 
 interface Layout {
   readonly width: number;

@@ -1,7 +1,7 @@
+import { createPaints } from "../../src/reports/paints.ts";
 import { parseTrace } from "@raft-stress/results/stored";
 import { expect, it } from "vitest";
 import { formatColumns } from "../../src/commands/logs.ts";
-import { createPaints } from "../../src/terminal/output.ts";
 
 const log = `raft-stress log, format 1
 test: T

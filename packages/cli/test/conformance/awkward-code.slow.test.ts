@@ -1,5 +1,5 @@
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { readdirSync } from "node:fs";
-import type { IterationResult } from "@raft-stress/harness";
 import { beforeAll, describe, expect, it } from "vitest";
 import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";
 import { bundle } from "../../testing/raft-thread.mjs";

@@ -1,4 +1,5 @@
-import { type IterationResult, labTests } from "@raft-stress/harness";
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
+import { labTests } from "@raft-stress/harness";
 import { beforeAll, describe, expect, it } from "vitest";
 import { sample } from "../../../../scripts/test-parameters.mjs";
 import { byKind } from "../../../results/test/findings.ts";

@@ -1,8 +1,8 @@
+import { createPaints } from "../../src/reports/paints.ts";
 import { join } from "node:path";
 import type { TimelineEntry } from "@raft-stress/timeline";
 import { expect, it } from "vitest";
 import { codeAnswer } from "../../src/debugging/code-question.ts";
-import { createPaints } from "../../src/terminal/output.ts";
 import { project } from "../support/project.ts";
 
 const wide = "if (request.lastLogIndexOfTheCandidate < this.log.lastIndexOfThisServer)";

@@ -1,9 +1,11 @@
 // Follows each option, in each command and for each kind of subject, from the command line to the
 // request that is executed, and through everything that stores or sends it. effects.slow.test.ts
 // observes what the request then does.
+import { parseLogHeader } from "../../src/sessions/replay/log-header.ts";
+import type { ChosenOptions } from "../../src/settings/chosen.ts";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type ChosenOptions, forCommand, forSubject } from "../../src/options/applicable.ts";
+import { forCommand, forSubject } from "../../src/options/applicable.ts";
 import { commandLineSource, completeOptions, type RawOptions } from "../../src/options/complete.ts";
 import { replayCommandFor, runCommand } from "../../src/options/invocation.ts";
 import {
@@ -23,7 +25,7 @@ import {
   optionNames,
   optionTable,
 } from "../../src/options/table.ts";
-import { formatLogHeader, parseLogHeader } from "../../src/results/log-file.ts";
+import { formatLogHeader } from "../../src/results/log-file.ts";
 import type { TestSubject } from "../../src/running/subject.ts";
 import { toServedSubject, withShared, workerArguments } from "../../src/sessions/remote/subject.ts";
 import { logRequest } from "../../src/sessions/replay/log-request.ts";

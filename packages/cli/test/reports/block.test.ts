@@ -1,3 +1,4 @@
+import { createPaints } from "../../src/reports/paints.ts";
 import type { RunFailure } from "@raft-stress/results";
 import fc from "fast-check";
 import { expect, it } from "vitest";
@@ -8,7 +9,6 @@ import { having } from "../../../results/test/findings.ts";
 import { causeBlock } from "../../src/reports/cause-block.ts";
 import { reportOf } from "../../src/reports/report.ts";
 import { causesOf, count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
-import { createPaints } from "../../src/terminal/output.ts";
 import {
   closingLines,
   firstBlock,

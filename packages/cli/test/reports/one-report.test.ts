@@ -1,5 +1,6 @@
 // What a report points to, what it leaves out, and which causes share one report.
 
+import { createPaints } from "../../src/reports/paints.ts";
 import { type ReplicaComparison, withReplicaEvidence } from "@raft-stress/checks/replicas";
 import {
   type FailureFinding,
@@ -14,7 +15,6 @@ import { anyCause } from "../../../go/src/verdict/any-cause.ts";
 import { byKind, having } from "../../../results/test/findings.ts";
 import { reportOf as decide } from "../../src/reports/report.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
-import { createPaints } from "../../src/terminal/output.ts";
 import { causeLines, markdownSummary, summaryLine } from "../support/outputs.ts";
 import { ending, finished, someTests } from "../support/tests.ts";
 

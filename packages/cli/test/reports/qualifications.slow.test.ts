@@ -1,3 +1,4 @@
+import { createPaints } from "../../src/reports/paints.ts";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { coverageKeys } from "@raft-stress/results";
@@ -13,7 +14,6 @@ import type { RunResult } from "../../src/results/run-result.ts";
 import { readEarlierRuns, testRecord, writeRecord } from "../../src/results/runs-record.ts";
 import { count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
 import { exitStatus, unmetRequirements } from "../../src/running/conclusion.ts";
-import { createPaints } from "../../src/terminal/output.ts";
 import { newDirectory, start } from "../support/command.ts";
 import {
   closingLines,

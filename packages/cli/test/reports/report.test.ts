@@ -1,3 +1,4 @@
+import { createPaints } from "../../src/reports/paints.ts";
 import { readFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
@@ -11,7 +12,6 @@ import { shownRows } from "../../src/reports/shown-rows.ts";
 import { causesOfRun } from "../../src/results/cause-count.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { goalOf } from "../../src/running/goal.ts";
-import { createPaints } from "../../src/terminal/output.ts";
 import { renderTable, summaryLine } from "../support/outputs.ts";
 import { fileOf } from "../support/rafts.ts";
 import { ending, type FakeRun, finished, someTests, testInfo } from "../support/tests.ts";

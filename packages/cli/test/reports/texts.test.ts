@@ -1,3 +1,4 @@
+import { createPaints } from "../../src/reports/paints.ts";
 import { fileURLToPath } from "node:url";
 import { coverageKeys, invariantKeys } from "@raft-stress/results";
 import { expect, it } from "vitest";
@@ -7,7 +8,6 @@ import type { ClosingOptions } from "../../src/reports/closing-options.ts";
 import { statsLines } from "../../src/reports/stats-lines.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { unmetRequirements } from "../../src/running/conclusion.ts";
-import { createPaints } from "../../src/terminal/output.ts";
 import {
   closingLines,
   junitReport,

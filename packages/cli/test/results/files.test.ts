@@ -1,3 +1,4 @@
+import { parseLogHeader } from "../../src/sessions/replay/log-header.ts";
 import {
   chmodSync,
   existsSync,
@@ -11,7 +12,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { completeOptions } from "../../src/options/complete.ts";
 import { runSettings } from "../../src/options/settings.ts";
-import { formatLogHeader, parseLogHeader } from "../../src/results/log-file.ts";
+import { formatLogHeader } from "../../src/results/log-file.ts";
 import { checkWritable, directoryNameFor, LogStore } from "../../src/results/log-store.ts";
 import type { RunResult } from "../../src/results/run-result.ts";
 import { finished } from "../support/tests.ts";

@@ -1,4 +1,5 @@
 // No command follows a link at a name that it chose, or destroys a file that it did not create.
+import { unwrittenSentences } from "../../src/terminal/unwritten-files.ts";
 import {
   linkSync,
   mkdirSync,
@@ -19,7 +20,6 @@ import { LogStore } from "../../src/results/log-store.ts";
 import { writeRecord } from "../../src/results/runs-record.ts";
 import { readTrials, saveTrials } from "../../src/subjects/go/shrinking/trial-store.ts";
 import { keepBinary } from "../../src/subjects/process/kept-binary.ts";
-import { unwrittenSentences } from "../../src/terminal/output.ts";
 import { newDirectory, start } from "../support/command.ts";
 import { nodeScript } from "../support/portable.ts";
 import { obstacles, plant, stateOf } from "../support/user-files.ts";

@@ -1,4 +1,5 @@
 // Which edits make `replay --check-fix` say that a test has changed, and what else it lets pass.
+import { testsAfter } from "../../src/subjects/go/test-order/later-tests.ts";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -6,7 +7,6 @@ import { failingCode } from "../../src/results/fingerprint/anchor.ts";
 import { Project } from "../../src/results/fingerprint/project.ts";
 import { causesOf, count, emptyTally } from "../../src/results/tally.ts";
 import { changeOfCheck, changeOfFiles } from "../../src/sessions/replay/fix-changes.ts";
-import { testsAfter } from "../../src/sessions/replay/fix-company.ts";
 import type { Demand } from "../../src/sessions/replay/fix-plan.ts";
 import { acceptRemaining } from "../../src/sessions/replay/fix-remains.ts";
 import { retrySettings } from "../../src/subjects/exec/retry-settings.ts";

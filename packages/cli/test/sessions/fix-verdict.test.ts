@@ -1,6 +1,7 @@
 // Whether `replay --check-fix` calls a cause gone. fix-rates.slow.test.ts tests the number of runs.
 
-import { environmentHashes, variableHashesOf } from "@raft-stress/engine/run/variables";
+import { variableHashesOf } from "../../../system/src/variables.ts";
+import { environmentHashes } from "@raft-stress/engine/run/variables";
 import { describe, expect, it } from "vitest";
 import type { RunResult } from "../../src/results/run-result.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";

@@ -8,7 +8,6 @@ import { controlOf } from "../../src/results/control.ts";
 import { samplesOf } from "../../src/results/samples.ts";
 import { filesChangedSince } from "../../src/sessions/control/failed-code.ts";
 import { readStoredResults } from "../../src/sessions/replay/stored-results.ts";
-import { projectVariables } from "../../src/sessions/tested-code/project.ts";
 import { readPaths } from "../../src/sessions/tested-code/read-files.ts";
 import { changedVariables, variablesIn } from "../../src/subjects/process/variables.ts";
 import { logsIn, newDirectory } from "../support/command.ts";

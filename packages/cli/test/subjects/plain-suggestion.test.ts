@@ -1,6 +1,6 @@
+import { suggestNextCommand } from "../../src/reports/suggestions.ts";
 import { expect, it } from "vitest";
 import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
-import { suggestNextCommand } from "../../src/reports/reporting.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { goSubject } from "../../src/subjects/go/subject.ts";
 import { goPlugins } from "../../src/subjects/go-kinds/plugins.ts";

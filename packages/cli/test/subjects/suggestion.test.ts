@@ -1,8 +1,8 @@
+import { suggestNextCommand } from "../../src/reports/suggestions.ts";
 import { describe, expect, it } from "vitest";
 import { catalogue } from "../../src/jobs/catalogue.ts";
 import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
 import { shellWord } from "../../src/options/shell.ts";
-import { suggestNextCommand } from "../../src/reports/reporting.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { subjectFor } from "../../src/subjects/choose.ts";
 import { execute } from "../support/in-process.ts";

@@ -1,4 +1,5 @@
 // The outputs of a tally. Each function decides the report, and lays it out as the command does.
+import type { Paints } from "../../src/reports/paints.ts";
 import * as block from "../../src/reports/cause-block.ts";
 import * as causes from "../../src/reports/cause-lines.ts";
 import * as closing from "../../src/reports/closing.ts";
@@ -11,7 +12,6 @@ import { reportOf } from "../../src/reports/report.ts";
 import * as table from "../../src/reports/table.ts";
 import { tableRows } from "../../src/reports/test-reports.ts";
 import type { Tally } from "../../src/results/tally.ts";
-import type { Paints } from "../../src/terminal/output.ts";
 
 export type TableOptions = table.TableOptions & { maxFailures?: number | undefined };
 type Report = ReturnType<typeof reportOf>;

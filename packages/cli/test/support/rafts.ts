@@ -1,5 +1,6 @@
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { fileURLToPath } from "node:url";
-import { type IterationResult, labTests, type RunSettings } from "@raft-stress/harness";
+import { labTests, type RunSettings } from "@raft-stress/harness";
 import type { Job } from "@raft-stress/results";
 import { Piscina } from "piscina";
 import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";

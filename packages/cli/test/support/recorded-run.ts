@@ -1,4 +1,5 @@
 // Records the run of a log once, so that a test can ask it many questions without a replay.
+import { createPaints } from "../../src/reports/paints.ts";
 import { type Scope, wholeRun } from "@raft-stress/timeline";
 import { answer } from "../../src/debugging/answer.ts";
 import { loggedRun } from "../../src/debugging/of-log.ts";
@@ -6,7 +7,6 @@ import type { Question } from "../../src/debugging/question.ts";
 import { completeOptions } from "../../src/options/complete.ts";
 import { openRequest } from "../../src/running/open-session.ts";
 import { logRequest, readHeader } from "../../src/sessions/replay/log-request.ts";
-import { createPaints } from "../../src/terminal/output.ts";
 import { asCommand, type ExecutionOptions } from "./in-process.ts";
 
 const asJson = { isJson: true, isWhole: true, width: 200, paint: createPaints(false) };

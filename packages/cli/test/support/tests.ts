@@ -1,4 +1,4 @@
-import type { IterationResult } from "@raft-stress/harness";
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import type { Failure, Outcome } from "@raft-stress/results";
 import type { TestInfo } from "../../src/jobs/select.ts";
 import type { ClosingOptions } from "../../src/reports/closing-options.ts";

@@ -1,5 +1,6 @@
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { join } from "node:path";
-import type { IterationResult, RunSettings } from "@raft-stress/harness";
+import type { RunSettings } from "@raft-stress/harness";
 import { bundle, RaftThread } from "../../testing/raft-thread.mjs";
 import { project } from "./project.ts";
 import { jobsOf } from "./rafts.ts";

@@ -1,8 +1,8 @@
+import { createPaints } from "../../src/reports/paints.ts";
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { describeLink, findPage, manualPages } from "../../src/terminal/manual.ts";
 import { formatMarkdown } from "../../src/terminal/markdown.ts";
-import { createPaints } from "../../src/terminal/output.ts";
 
 const format = (markdown: string, width: number) =>
   formatMarkdown(markdown, { width, paint: createPaints(false), describeLink: () => undefined });

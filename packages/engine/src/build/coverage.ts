@@ -1,12 +1,13 @@
 // Code coverage. `go test -cover` ignores overlays, and loses the counts of a process that panics
 // or is killed. So `go tool cover` is only used to find the blocks, and each block sends a report
 // the first time it is executed.
+import type { CodeBlock } from "@raft-stress/results";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { newWorkDirectory } from "./cache.ts";
 import { CannotCompile, go } from "./go-tool.ts";
 import type { GoPackage } from "./packages.ts";
-import type { BuildTarget, CodeBlock, CoveredPackage } from "./target.ts";
+import type { BuildTarget, CoveredPackage } from "./target.ts";
 
 const variable = "raftStressCover";
 const reachFile = "zz_raft_stress_cover.go";

@@ -1,6 +1,7 @@
 // Flags of `go build`. On the command line, a flag replaces the same one in GOFLAGS, so the values
 // that raft-stress needs are added to the user's.
-import { splitFlags } from "../arguments.ts";
+
+import { splitFlags } from "@raft-stress/results/variation";
 
 /** The flags of `go build` that take a value, which may be the next argument. */
 const flagsWithValue = new Set(

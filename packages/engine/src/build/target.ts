@@ -1,3 +1,5 @@
+import type { CodeBlock } from "@raft-stress/results";
+import type { SimulationIdentity } from "@raft-stress/results";
 import type { GoSettings } from "./go-tool.ts";
 import type { Overlay } from "./overlay.ts";
 
@@ -37,18 +39,6 @@ export interface BuildTarget {
   readonly identity: unknown;
 }
 
-/** A block of statements that execute together. Lines and columns are 1-based. */
-export interface CodeBlock {
-  readonly file: string;
-  /** The file's name in a coverage profile: the import path followed by the base name. */
-  readonly profileName: string;
-  readonly line: number;
-  readonly column: number;
-  readonly lastLine: number;
-  readonly lastColumn: number;
-  readonly statements: number;
-}
-
 /**
  * The coverage blocks of a package, and its instrumented sources. The sources report each block by
  * its index in `blocks`.
@@ -56,16 +46,6 @@ export interface CodeBlock {
 export interface CoveredPackage {
   readonly blocks: readonly CodeBlock[];
   readonly overlay: Overlay;
-}
-
-/** If any of these fields differs, a seed gives a different run. */
-export interface SimulationIdentity extends Pick<BuildTarget, "engine"> {
-  /** As `go version` prints it: `go1.26.8 linux/amd64`. */
-  readonly go: string;
-  /**
-   * Changes whenever the code that raft-stress adds to the tests or the standard library changes.
-   */
-  readonly version: string;
 }
 
 /** How a build for WebAssembly differs from that of `go test` on this machine. */

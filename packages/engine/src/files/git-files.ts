@@ -1,15 +1,7 @@
 // Asks Git about the user's files, without writing to the repository.
+import { repositoryVariables } from "@raft-stress/system/variables";
 import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
-
-/** Git sets these for hooks and aliases. In a copy, they would lead to the real repository. */
-export const repositoryVariables: readonly string[] = [
-  "GIT_DIR",
-  "GIT_COMMON_DIR",
-  "GIT_WORK_TREE",
-  "GIT_INDEX_FILE",
-  "GIT_OBJECT_DIRECTORY",
-];
 
 export const withoutRepository = Object.fromEntries(
   repositoryVariables.map((name) => [name, undefined]),

@@ -1,15 +1,10 @@
+import type { LeftFile } from "@raft-stress/system/files";
 import { chmodSync, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { type Created, hasStamp, type PathTree } from "./changes.ts";
 import type { RunLayout } from "./layout.ts";
 import { unlessUnreadable } from "./paths.ts";
 import { restorePermissions } from "./remove.ts";
 import type { WorkingCopy } from "./working-copy.ts";
-
-export interface LeftFile {
-  readonly content: Uint8Array;
-  /** Its permissions, so that a private file stays private when it is saved. */
-  readonly mode: number;
-}
 
 /** Larger files are not kept. */
 const maxKeptBytes = 16 * 1024 * 1024;

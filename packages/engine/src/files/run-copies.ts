@@ -1,12 +1,12 @@
 // Gives each run of a package its copy of the user's files, on both engines and in real time.
 
+import type { LeftFile } from "@raft-stress/system/files";
 import { posix } from "node:path";
 import { CopyPool } from "./copy-pool.ts";
 import { DiscardedChanges } from "./discarded.ts";
 import { type DirectoryEntry, directoryEntry, type TreeEntry } from "./entries.ts";
 import type { Lookups } from "./file-uses.ts";
 import { pathInRun } from "./layout.ts";
-import type { LeftFile } from "./left-files.ts";
 import { filesLeftIn } from "./left-files.ts";
 import type { FileSelection } from "./selection.ts";
 import type { CopyStyle, WorkingCopy } from "./working-copy.ts";

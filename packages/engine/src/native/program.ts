@@ -1,3 +1,4 @@
+import type { EnvVariables } from "@raft-stress/system/variables";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { constants } from "node:os";
 import type { MessagePort } from "node:worker_threads";
@@ -23,7 +24,7 @@ import {
 } from "../run/reader.ts";
 import { RefusedDials } from "../run/refused-dials.ts";
 import type { BreakPoint, EngineJob, RunEnd, StopReason } from "../run/runner.ts";
-import { type EnvVariables, encodeVariables } from "../run/variables.ts";
+import { encodeVariables } from "../run/variables.ts";
 import { BreakFinder } from "./break-point.ts";
 import { announceBusyLoop, BusyLoopFinder } from "./busy-loops.ts";
 import { virtualRunDirectory } from "./descriptors.ts";

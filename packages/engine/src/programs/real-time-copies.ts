@@ -1,6 +1,7 @@
 // Runs in real time get copies of the files too. Unlike `go test`, raft-stress runs a test beside
 // itself, and may kill it before it has put a fixture back.
 
+import type { LeftFile } from "@raft-stress/system/files";
 import { basename, join } from "node:path";
 import { withSlashes } from "@raft-stress/system/paths";
 import { buildArguments, flagsOf } from "../build/flags.ts";
@@ -8,7 +9,6 @@ import { goSettings } from "../build/go-tool.ts";
 import { type GoPackage, isOtherLocalCode, packagesOf } from "../build/packages.ts";
 import { withoutRepository } from "../files/git-files.ts";
 import { runLayoutOf, sourcePrefix } from "../files/layout.ts";
-import type { LeftFile } from "../files/left-files.ts";
 import { fileNeedsOf } from "../files/needs.ts";
 import { RunCopies } from "../files/run-copies.ts";
 import { FileSelection } from "../files/selection.ts";

@@ -1,3 +1,6 @@
+import type { EnvVariables } from "@raft-stress/system/variables";
+import { userVariables } from "@raft-stress/system/variables";
+import { variableHashesOf } from "@raft-stress/system/variables";
 import { join } from "node:path";
 import { runArguments } from "../arguments.ts";
 import { directoryEntry, type TreeEntry } from "../files/entries.ts";
@@ -10,12 +13,7 @@ import type { CopyStyle } from "../files/working-copy.ts";
 import type { EngineJob, EngineOptions, EngineRun, RunSetup } from "./runner.ts";
 import { type GoSchedule, scheduleOf, scheduleVariables } from "./schedule.ts";
 import { startDateOf } from "./start-time.ts";
-import {
-  type EnvVariables,
-  inheritedEnvironment,
-  userVariables,
-  variableHashesOf,
-} from "./variables.ts";
+import { inheritedEnvironment } from "./variables.ts";
 
 /** The options for running a test binary, including the environment common to both engines. */
 export interface LaunchOptions {

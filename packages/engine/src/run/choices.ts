@@ -1,6 +1,7 @@
 // Go's own random choices, which an experiment can list and fix by line; see
 // runtime/library/runtime/choices.go.
-import { phases } from "./slow-lines.ts";
+
+import { phases } from "@raft-stress/results/variation";
 
 /**
  * The order of a range over a `map`, or which of several ready cases a `select` takes. The runtime

@@ -1,7 +1,8 @@
 // The runtime matches a slow line by the end of its path. That cannot tell a file in a module's
 // root from a namesake below it without the name of the checkout, which a log must not contain.
+import type { SlowLine } from "@raft-stress/results/variation";
+import { uniqueSuffix } from "@raft-stress/results/variation";
 import { sourcesBelow } from "../arguments.ts";
-import { type SlowLine, uniqueSuffix } from "./slow-lines.ts";
 
 const slashed = (path: string) => path.replaceAll("\\", "/");
 

@@ -1,11 +1,12 @@
+import type { EnvVariables } from "@raft-stress/system/variables";
+import type { VariableHashes } from "@raft-stress/system/variables";
+import type { LeftFile } from "@raft-stress/system/files";
 import type { Instrument } from "../build/instrumentation.ts";
 import type { TestBinary } from "../build/target.ts";
 import type { Lookups } from "../files/file-uses.ts";
-import type { LeftFile } from "../files/left-files.ts";
 import type { DialledAddress } from "./refused-dials.ts";
 import type { GoSchedule, ScheduleProfile } from "./schedule.ts";
 import type { Switches } from "./switches.ts";
-import type { EnvVariables, VariableHashes } from "./variables.ts";
 import type { Variation } from "./variation.ts";
 
 export interface EngineOptions {

@@ -1,6 +1,9 @@
+import { encodeLines } from "@raft-stress/results/variation";
+import { parseSlowLines } from "@raft-stress/results/variation";
+import type { SlowLine } from "@raft-stress/results/variation";
+import { withChosenVisit } from "@raft-stress/results/variation";
 import { createHash } from "node:crypto";
 import { encodeChoices, watchLevelOf } from "./choices.ts";
-import { encodeLines, parseSlowLines, type SlowLine, withChosenVisit } from "./slow-lines.ts";
 import { anyTimeOfDay, timeIn } from "./start-time.ts";
 import {
   defaultMaxStallMs,

@@ -1,7 +1,9 @@
 // Parses a run's reports of its switches (preemptions); see runtime/library/runtime/switches.go.
+import type { SwitchedLine } from "@raft-stress/results/variation";
+import type { Line } from "@raft-stress/results/variation";
+import { phases } from "@raft-stress/results/variation";
 import { basename } from "node:path";
 import { type ChoiceProbe, choiceKindOf, type ListedChoice } from "./choices.ts";
-import { type Line, phases } from "./slow-lines.ts";
 
 /** Limits which of a schedule's preemptions take place in a run, and can request a list of them. */
 export interface Probe {
@@ -14,19 +16,6 @@ export interface Probe {
   readonly permille?: number;
   /** Fixes the choices of some lines. With `isListed`, all choices are listed too. */
   readonly choices?: ChoiceProbe;
-}
-
-/** A line at which goroutines were preempted, with details of the last preemption there. */
-export interface SwitchedLine extends Line {
-  readonly lastSwitch: number;
-  /** Which execution of the line was preempted last. */
-  readonly visit: number;
-  /** The delay of that switch, and of the longest one; 0 for a switch that takes no time. */
-  readonly delayMs: number;
-  readonly longestMs: number;
-  readonly isLock: boolean;
-  /** Whether it ran under `testing/synctest`, where no time can be added. */
-  readonly isInBubble: boolean;
 }
 
 export interface Stall extends Line {

@@ -1,36 +1,9 @@
 // The CLI loads this file to parse its options, so keep its imports minimal.
-import type { TestOrder } from "../arguments.ts";
+import type { RunVariation } from "@raft-stress/results/variation";
 import type { Probe } from "./switches.ts";
 
-export {
-  formatSlowLines,
-  isLine,
-  type Line,
-  parseSlowLines,
-  type SlowLine,
-  uniqueSuffix,
-} from "./slow-lines.ts";
-
-/**
- * Overrides for choices that the seed would otherwise make. Strings are command-line option values.
- */
-export interface Variation extends TestOrder {
-  /** The steps of a test of part X, instead of those that the seed chooses. */
-  readonly plan?: string | undefined;
-  /** The workloads that generated plans for real servers may use. Default: all. */
-  readonly workloads?: string | undefined;
-  /** The kinds of schedules among which the seed chooses. */
-  readonly schedules?: string | undefined;
-  /** Unless `schedules` is given, goroutines run in FIFO order everywhere else. */
-  readonly slowLines?: string | undefined;
-  /** The time of day at which the run starts, in UTC. */
-  readonly startTime?: string | undefined;
-  /** The limit of all injected delay, such as `200ms`. */
-  readonly maxStall?: string | undefined;
-  /** Whether a plain test or a real server runs with the hooks that record its code. */
-  readonly codeHooks?: boolean;
-  /** Whether the run uses the fast machine, unless its job names a machine. */
-  readonly fastMachine?: boolean;
+/** Adds what only experiments vary, which is never stored. */
+export interface Variation extends RunVariation {
   /** Only for experiments. It replaces `startTime` and the schedule `times`. */
   readonly starts?: StartWindow | "usual";
   /** Only for plan shrinking: ends the run early if real servers are in a livelock. */

@@ -1,8 +1,8 @@
+import type { EnvVariables } from "@raft-stress/system/variables";
 import type { ReplicaComparison } from "@raft-stress/checks/replicas";
 import type { Build, Instrumentation } from "@raft-stress/engine/build/instrumentation";
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { ScheduleProfile } from "@raft-stress/engine/run/schedule";
-import type { EnvVariables } from "@raft-stress/engine/run/variables";
 import type { Variation } from "@raft-stress/engine/run/variation";
 import type { Language } from "@raft-stress/plans";
 import type {

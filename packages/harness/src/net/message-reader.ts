@@ -1,3 +1,4 @@
+import type { UnreadableMessage } from "@raft-stress/results";
 import { inspect } from "node:util";
 import { isReply } from "@raft-stress/checks/invariants";
 import type { Raft, RaftMessage, RaftRequest } from "@raft-stress/raft/api";
@@ -15,12 +16,6 @@ const paperFields: Readonly<Record<string, readonly [string, string]>> = {
   appendentries: ["prevLogIndex", "PrevLogIndex"],
   installsnapshot: ["lastIncludedIndex", "LastIncludedIndex"],
 };
-
-export interface UnreadableMessage {
-  /** What is wrong with a field; empty if the message was not recognized at all. */
-  readonly problem: string;
-  readonly text: string;
-}
 
 /** Translates the messages of a Raft into `RaftMessage`s. */
 export class MessageReader {

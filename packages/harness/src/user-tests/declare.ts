@@ -1,7 +1,8 @@
+import type { OptionalMethod } from "@raft-stress/results";
 import type { TestApi, TestFunction, TestOptions } from "@raft-stress/raft/test";
 import { MessageRules } from "../net/message-rules.ts";
 import type { Lab } from "../scenarios/lab/lab.ts";
-import type { LabTest, OptionalMethod } from "../scenarios/lab/lab-test.ts";
+import type { LabTest } from "../scenarios/lab/lab-test.ts";
 import {
   checkArgument,
   checkArgumentCount,

@@ -1,8 +1,9 @@
 // The parts of the API that need an optional method of the Raft.
+import type { OptionalMethod } from "@raft-stress/results";
 import type { Feature } from "@raft-stress/raft/test";
 import { SnapshotApplier } from "../cluster/appliers.ts";
 import { livenessBoundMs } from "../scenarios/beyond/liveness.ts";
-import { isUsable, type OptionalMethod } from "../scenarios/lab/lab-test.ts";
+import { isUsable } from "../scenarios/lab/lab-test.ts";
 import { checkReadIndex } from "../scenarios/paper/reads.ts";
 import { ImplementationError } from "../sim/errors.ts";
 import { checkHadTime, checkServer, timeoutOf } from "./arguments.ts";

@@ -1,5 +1,5 @@
+import type { Goal } from "@raft-stress/results";
 import { TESTER } from "@raft-stress/timeline";
-import type { Goal } from "../scenarios/lab/lab.ts";
 import { callbackEvent } from "../sim/callback.ts";
 import {
   HarnessFault,

@@ -1,5 +1,5 @@
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { describe, expect, it } from "vitest";
-import type { IterationResult } from "../../src/run-types.ts";
 import { fixedLeader, silent } from "../support/fixed-leader.ts";
 import { identity, run } from "../support/runs.ts";
 

@@ -1,7 +1,7 @@
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { beforeAll, describe, expect, it } from "vitest";
 import { scaled } from "../../../../scripts/test-parameters.mjs";
 import { makeRaft } from "../../../raft/src/index.ts";
-import type { IterationResult } from "../../src/run-types.ts";
 import { labTests } from "../../src/scenarios/lab/index.ts";
 import { identity, run } from "../support/runs.ts";
 

@@ -1,7 +1,8 @@
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import type { KvModule } from "@raft-stress/kv/api";
 import type { MakeRaft } from "@raft-stress/raft/api";
 import { runIteration } from "../../src/run.ts";
-import type { IterationResult, RunSettings } from "../../src/run-types.ts";
+import type { RunSettings } from "../../src/run-types.ts";
 
 const plainSettings: RunSettings = {
   clock: "virtual",

@@ -1,8 +1,8 @@
 // Decides which failures of a command are accepted.
+import type { CodePaths } from "../../settings/subject-type.ts";
 import { existsSync } from "node:fs";
 import { FingerprintIndex } from "@raft-stress/results";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
-import type { Options } from "../../options/table.ts";
 import { occurrenceOf } from "../occurrence.ts";
 import { formatPercent } from "../statistics.ts";
 import { type CauseCount, rowsOf, type Tally, type TestTally } from "../tally.ts";
@@ -37,9 +37,9 @@ export class FailureAcceptance {
   #byFingerprint: FingerprintIndex<number> | undefined;
 
   /** Returns undefined if there is no file. Throws UserError. */
-  static of({ accepted, go }: Pick<Options, "accepted" | "go">): FailureAcceptance | undefined {
+  static of(accepted: string | undefined, code: CodePaths): FailureAcceptance | undefined {
     if (accepted === "none") return undefined;
-    const tested = go?.replace(/\.\.\.$/, "") ?? "";
+    const tested = code.acceptedNear ?? "";
     const file = accepted ?? findAcceptedFile(existsSync(tested) ? [".", tested] : ["."]);
     return file === undefined ? undefined : new FailureAcceptance(file, readAccepted(file));
   }

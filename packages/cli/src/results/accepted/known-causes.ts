@@ -1,5 +1,5 @@
+import type { Settings } from "../../settings/settings.ts";
 import type { TestInfo } from "../../jobs/select.ts";
-import type { Options } from "../../options/table.ts";
 import { caseInfo, caseRun, failedParts, flakyCases, fullName } from "../cases.ts";
 import { type CauseCount, causesOfRun, otherCauses, withoutSecondary } from "../cause-count.ts";
 import type { RunResult } from "../run-result.ts";
@@ -9,7 +9,7 @@ import { testNameOf } from "./matching.ts";
 
 type CodeOf = (test: TestInfo, location: string) => CauseCount["code"];
 type Identity = Pick<CauseCount, "cause" | "id">;
-type LogLimits = Pick<Options, "maxLogs" | "archive">;
+type LogLimits = Pick<Settings, "maxLogs" | "archive">;
 
 /** The maximum number of logs kept for a flaky test, or for an accepted cause of a test. */
 const maxKnownLogs = 10;

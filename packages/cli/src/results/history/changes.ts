@@ -1,7 +1,7 @@
+import { markUnwritten } from "../../terminal/unwritten-files.ts";
 import { pluralise, SeenCauses } from "@raft-stress/results";
 import type { HistoryEntry } from "@raft-stress/results/stored";
 import { addTo, groupBy } from "@raft-stress/system/groups";
-import { markUnwritten } from "../../terminal/output.ts";
 import { shortCommit } from "../../terminal/text.ts";
 import { type Counts, pValueOfRise } from "../significance.ts";
 import { formatPercent } from "../statistics.ts";

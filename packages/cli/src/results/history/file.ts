@@ -1,5 +1,7 @@
+import type { SubjectType } from "../../settings/subject-type.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { appendFileSync, existsSync, truncateSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { dirname } from "node:path";
 import {
   formatHistoryEntry,
   type HistoryEntry,
@@ -10,7 +12,6 @@ import { attempt } from "@raft-stress/system/attempt";
 import { readPart, tailOf } from "@raft-stress/system/file-parts";
 import { isDirectory, statOf } from "@raft-stress/system/files";
 import { execa } from "execa";
-import type { Options } from "../../options/table.ts";
 import { makeDirectory } from "../../terminal/directory.ts";
 import { errorReason, UserError } from "../../terminal/exit-codes.ts";
 import { withoutRepository } from "../../terminal/git.ts";
@@ -22,7 +23,9 @@ import { reportedCauses, rowsOf, type Tally, unacceptedRuns } from "../tally.ts"
 
 export type NightlyRun = Pick<HistoryEntry, "at" | "subject" | "race" | "commit" | "code" | "seed">;
 
-export const raceOf = ({ go, race = false }: Partial<Options> = {}) => (go ? race : undefined);
+/** The race detector makes another series of runs, although it is no part of their name. */
+export const raceOf = ({ race = false }: Partial<Settings>, type: SubjectType) =>
+  type.race === "detector" ? race : undefined;
 
 /** Reports whether an entry has the subject and the mode of a nightly run. */
 export function isComparable(entry: HistoryEntry, run: Pick<NightlyRun, "subject" | "race">) {
@@ -215,15 +218,13 @@ export function appendHistory(file: string, entries: readonly HistoryEntry[]): v
 }
 
 /**
- * Returns the commit of the code under test, with `-dirty` if tracked files have changes. Returns
+ * Returns the commit of the code at a path, with `-dirty` if tracked files have changes. Returns
  * undefined outside a Git repository.
  */
 export async function testedCommit(
-  { raft, kv, go }: Pick<Options, "raft" | "kv" | "go">,
-  directory: string,
+  path: string,
   warn: (line: string) => void,
 ): Promise<string | undefined> {
-  const path = resolve(directory, raft ?? kv ?? go ?? ".");
   const cwd = isDirectory(path) ? path : dirname(path);
   const env = { ...(await withoutRepository()), GIT_OPTIONAL_LOCKS: "0" };
   const git = (...args: string[]) => execa("git", args, { cwd, env, reject: false });

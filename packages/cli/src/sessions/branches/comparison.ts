@@ -10,8 +10,6 @@ import {
 } from "@raft-stress/results";
 import { codeAt } from "@raft-stress/system/files";
 import { splitPlace } from "@raft-stress/timeline";
-import { replayOfLog } from "../../options/invocation.ts";
-import { startSearchProgress } from "../../reports/search-progress.ts";
 import { hasCompany } from "../../results/cause-count.ts";
 import type { Cause, FailedRun } from "../../results/tally.ts";
 import type { BranchRuns, TracedRun } from "../../running/branch-runs.ts";
@@ -112,14 +110,9 @@ export class CauseComparison {
 
   async #gather(shown: FailedRun, budget: Budget): Promise<void> {
     const { command, cause, source, test, gathered } = this.#parts;
-    const { options, output } = command.session;
+    const { output } = command.session;
     const { job, failure } = cause.shortest;
-    const progress = await startSearchProgress(
-      `explaining ${job.test}`,
-      budget.ms,
-      options,
-      output,
-    );
+    const progress = await output.startSearch(`explaining ${job.test}`, budget.ms);
     const onProgress = (runs: number) => progress.update("comparing with passing runs", runs);
     onProgress(gathered.runs);
     await gather(gathered, {
@@ -155,6 +148,7 @@ export class CauseComparison {
 
   #resultWith(shown: BranchTrace | undefined): RunComparison {
     const { gathered, cause, deadlines, maySearch } = this.#parts;
+    const { forLog } = this.#parts.command.session.commandLine;
     const { failing, passing } = gathered;
     const { log } = cause.shortest;
     const needsRuns = this.#differences.length === 0 && !hasEnough(gathered);
@@ -165,7 +159,7 @@ export class CauseComparison {
       passing: passing.length,
       forced: failing.filter(({ isForced }) => isForced).length,
       branches: this.#differences.map((difference) => this.#describe(difference, shown)),
-      resume: canResume ? `${replayOfLog(log)} ${moreTimeOption(deadlines)}` : undefined,
+      resume: canResume ? `${forLog("replay", log)} ${moreTimeOption(deadlines)}` : undefined,
     };
   }
 

@@ -2,7 +2,6 @@
 // checks a fix, the old code is gone.
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
-import { startSearchProgress } from "../../reports/search-progress.ts";
 import { causesOfRun } from "../../results/cause-count.ts";
 import { controlFailures, noControl } from "../../results/control.ts";
 import { type DecidingTest, decidingTests, failsOnDemand } from "../../results/deciding-tests.ts";
@@ -31,7 +30,7 @@ export async function completeControls(command: Command, budget: Budget): Promis
     if (owner.runUncounted === undefined || budget.isOver) continue;
     const share = budget.part(1 / (byTest.length - i));
     const activity = `counting the failures of ${name}`;
-    const progress = await startSearchProgress(activity, share.ms, session.options, session.output);
+    const progress = await session.output.startSearch(activity, share.ms);
     const run = (iteration: number) => {
       const seed = formatSeed(
         runSeed(parseSeed(session.seed)!, `control of ${name}`, iteration + 1),

@@ -1,12 +1,12 @@
 // Records which code and settings a test has failed with. Only hashes are kept.
+import type { SubjectType } from "../../settings/subject-type.ts";
+import { ownVersion } from "../../installation.ts";
 import { join, relative, resolve } from "node:path";
 import type { FactOf } from "@raft-stress/results/facts";
 import { statOf } from "@raft-stress/system/files";
 import { hexHash } from "@raft-stress/system/hash";
 import { withSlashes } from "@raft-stress/system/paths";
-import { ownVersion } from "../../options/invocation.ts";
 import type { FailedTest } from "../../results/control.ts";
-import { codePath } from "../../results/log-commits.ts";
 import { readResults } from "../../results/runs-record.ts";
 import { addedTallies, extendedDirectory, failedCodeOf } from "../../results/samples.ts";
 import { mergeTallies, type Tally, tallyOf } from "../../results/tally.ts";
@@ -15,7 +15,7 @@ import type { Command } from "../../running/command.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import { hasCodeName } from "../../subjects/process/sources.ts";
 import { changedVariables } from "../../subjects/process/variables.ts";
-import { listProject, outputsOf, projectVariables, without } from "../tested-code/project.ts";
+import { listProject, outputsOf, without } from "../tested-code/project.ts";
 import { changedReadFiles } from "../tested-code/read-files.ts";
 
 export class FailedCode {
@@ -89,8 +89,9 @@ export class FailedCode {
     const { backend, session, test } = { ...whole, test: name, ...whole.backend.partOf?.(name) };
     const { directory } = session.request;
     const { options, sourceHash } = backend.origin;
-    const key = JSON.stringify([directory, codePath(options)]);
-    if (!this.#projects.has(key)) this.#projects.set(key, listProject(options, directory));
+    const type = session.commandLine.subjectTypeOf(options);
+    const key = JSON.stringify([directory, type.codeOf(options).path]);
+    if (!this.#projects.has(key)) this.#projects.set(key, listProject(options, type, directory));
     const { root, tracked = {}, files } = await this.#projects.get(key)!;
     // Tests may rewrite files that Git tracks, such as their reports, or add a report's scripts.
     const isWritten = (file: string) =>
@@ -101,7 +102,8 @@ export class FailedCode {
       ...outputsOf(whole.session, root, whole.logs.directory, ...outputs),
     ].filter((path) => !path.startsWith(".."));
     const tested = without(written, files);
-    const mentioned = () => backend.variables?.() ?? projectVariables(options, root, tested);
+    const { checkout } = await whole.loadSubject(options);
+    const mentioned = () => backend.variables?.() ?? checkout?.variablesOf(options, root, tested);
     const { "*": readsAll, ...variables } = read ?? {};
 
     // Another checkout or a replay names the same files by other paths, and `more:` names the other
@@ -113,7 +115,7 @@ export class FailedCode {
     const isReal = session.options.clock === "real";
     const { workers } = whole.session.options;
     // In real time, a seed gives new runs each time, unless they use it or --resume has them.
-    const areNew = isReal && !others.exec?.includes("{seed");
+    const areNew = isReal && !type.commandUses?.(options, "seed");
     const runs = [whole.session.seed, testOrder, areNew && resolve(whole.logs.directory)];
     const code = hashOf([sourceHash, Object.entries(tested).sort()]);
     const fact = {
@@ -146,11 +148,14 @@ export async function filesChangedSince(
   tally: Tally,
   failed: FailedTest,
   { options, directory }: SessionRequest,
+  type: SubjectType,
 ): Promise<readonly string[]> {
   const old = filesOf(tally, failedCodeOf(tally, failed));
   if (old === undefined) return [];
-  const compare = async () =>
-    differingKeys(old.hashes, without(old.written, (await listProject(options, directory)).files));
+  const compare = async () => {
+    const { files } = await listProject(options, type, directory);
+    return differingKeys(old.hashes, without(old.written, files));
+  };
   if (!changesByFact.has(old)) changesByFact.set(old, compare());
   return changesByFact.get(old)!;
 }

@@ -1,6 +1,8 @@
 // The main module of the process in which a worker runs --go or --exec for one `serve` command. It
 // is a separate process because explaining a failure can block for seconds, during which the worker
 // must keep renewing its locks in Redis.
+import { subjectFor } from "../../subjects/choose.ts";
+import { frontendFor } from "../../reporter/frontend.ts";
 import { dirname } from "node:path";
 import { UserError } from "../../terminal/exit-codes.ts";
 import type { FromCheckout, ToCheckout } from "./checkout.ts";
@@ -20,11 +22,11 @@ async function answer(message: ToCheckout): Promise<FromCheckout> {
     const end = await runs.run(message.unit);
     return { type: "end", id: message.id, end };
   }
-  // Leave the checkout, so that Go source locations are absolute. `serve` makes them relative
-  // again.
-  if (message.own.options.go !== undefined) process.chdir(dirname(process.argv[1]!));
+  const { options } = message.own;
+  // Outside the checkout, source locations are absolute. `serve` makes them relative again.
+  if ((await subjectFor(options)).checkout?.hasLocations) process.chdir(dirname(process.argv[1]!));
   try {
-    await runs.open(message);
+    await runs.open(message, frontendFor(options));
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     return { type: "refused", why: error.message };

@@ -1,5 +1,7 @@
+import type { CodeBlock } from "@raft-stress/results";
+import type { Frontend } from "../../running/frontend.ts";
+import { traitsOf } from "./subject.ts";
 import { join } from "node:path";
-import type { CodeBlock } from "@raft-stress/go";
 import { formatSeed, type Job, parseSeed } from "@raft-stress/results";
 import type { RunResult } from "../../results/run-result.ts";
 import { openRequest, openSession } from "../../running/open-session.ts";
@@ -11,7 +13,6 @@ import { prepareProcesses } from "../../subjects/process/process-suite.ts";
 import { changedSince, isCode } from "../../subjects/process/sources.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { namesOf } from "../../terminal/text.ts";
-import { projectVariables } from "../tested-code/project.ts";
 import type { WorkerAssignment, WorkerProgress } from "./checkout.ts";
 import { pack, type SentResult, type Unit, type UnitEnd, type UnitResults } from "./protocol.ts";
 import { readFiles } from "./run-files.ts";
@@ -46,16 +47,17 @@ export class CheckoutRuns {
   /**
    * Prepares the runs. Throws UserError if the worker's checkout or options differ from `serve`.
    */
-  async open({ own, subject: served, tests, endMs }: WorkerAssignment): Promise<void> {
-    await prepareProcesses(await openRequest(own));
+  async open(assignment: WorkerAssignment, frontend: Frontend): Promise<void> {
+    const { own, subject: served, tests, endMs } = assignment;
+    await prepareProcesses(await openRequest(own, frontend));
     const checkout = (await subjectFor(own.options)).checkout!;
     const local = await checkout.describe(own);
-    checkTraits(local.traits, served.traits);
+    checkTraits(traitsOf(local, own.options), served.traits);
     checkSources(local, served);
     const request = await requestFor(checkout, own, local, served.patterns);
     const options = { ...withShared(own.options, served.options), before: undefined };
     const { packageNames } = served;
-    const suite = await openSuite(await openRequest({ ...request, options, packageNames }));
+    const suite = await openSuite(await openRequest({ ...request, options, packageNames }, frontend));
     this.#suite = suite;
     const available = await suite.select();
     const missing = tests.filter(({ name }) => !available.some((test) => test.name === name));
@@ -69,7 +71,7 @@ export class CheckoutRuns {
     const backend = await suite.start(session, this.#order, logDirectory);
     checkTraits(simulationsOf(backend, tests), served.simulations);
     const blockNumbers = new Map(suite.codeBlocks?.map((block, i) => [block, i]));
-    const mentioned = projectVariables(options, local.directories[0]!, local.tracked ?? {});
+    const mentioned = checkout.variablesOf(options, local.directories[0]!, local.tracked ?? {});
     const subject = { ...local, variables: { ...mentioned, ...local.variables } };
     this.#opened = { subject, session, backend, blockNumbers, endMs: endMs ?? Infinity };
   }

@@ -1,3 +1,4 @@
+import { builtFile } from "../../installation.ts";
 import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { TestInfo } from "../../jobs/select.ts";
@@ -44,7 +45,7 @@ export type FromCheckout =
   | ({ readonly type: "progress" } & WorkerProgress)
   | { readonly type: "end"; readonly id: number; readonly end: UnitEnd };
 
-const childFile = fileURLToPath(new URL("../../checkout.mjs", import.meta.url));
+const childFile = fileURLToPath(builtFile("cli", "checkout.mjs"));
 
 /**
  * How long the child process is given to stop its runs and delete their files, in real

@@ -1,10 +1,11 @@
+import type { SubjectType } from "../../settings/subject-type.ts";
+import { ownVersion } from "../../installation.ts";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { hexHash } from "@raft-stress/system/hash";
 import { engineCode } from "../../bundles.ts";
 import type { TestInfo } from "../../jobs/select.ts";
-import { ownVersion } from "../../options/invocation.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { BatchResults, CurrentRun } from "../../running/executor.ts";
 import type { WorkerSetup } from "../../subjects/typescript/workers/task.ts";
@@ -125,8 +126,8 @@ export function unpack<T extends BatchResults | UnitResults>(text: string): T {
  * Returns the build identifier, which covers everything that determines a run's result: this
  * program and, for built-in tests, the Node version.
  */
-export function ownBuild(isExternal: boolean): string {
+export function ownBuild({ usesProcesses }: SubjectType): string {
   const code = hexHash(engineCode(), 8);
-  const node = isExternal ? "" : ` on Node ${process.versions.node}`;
+  const node = usesProcesses ? "" : ` on Node ${process.versions.node}`;
   return `raft-stress ${ownVersion()} (${code})${node}`;
 }

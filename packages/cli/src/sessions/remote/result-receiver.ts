@@ -1,5 +1,5 @@
+import type { CodeBlock } from "@raft-stress/results";
 import { isAbsolute, resolve, sep } from "node:path";
-import type { CodeBlock } from "@raft-stress/go";
 import { shownPath } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { escapeRegExp } from "@raft-stress/system/regexp";

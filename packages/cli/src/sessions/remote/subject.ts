@@ -1,6 +1,8 @@
 // How `serve` describes the subject of --go or --exec, and how a worker compares it with its own. A
 // worker runs only what its own command line names. From `serve` it takes only Go test names,
 // seeds, and the options in `sharedOptions`, none of which names a program or a file.
+import { flagOf } from "../../options/table.ts";
+import type { OptionName } from "../../options/table.ts";
 import type { TestInfo } from "../../jobs/select.ts";
 import { formatOptions } from "../../options/invocation.ts";
 import { namesWithRole, pickOptions, settingsOf } from "../../options/scopes.ts";
@@ -45,7 +47,8 @@ export function toServedSubject(
   simulations: Traits,
 ): ServedSubject {
   const { directories: _, variables: __, ...rest } = subject;
-  return { ...rest, options: pickOptions(all, sharedOptions), simulations };
+  const traits = traitsOf(subject, all);
+  return { ...rest, traits, options: pickOptions(all, sharedOptions), simulations };
 }
 
 /** Returns a worker's options, with the shared options taken from `serve`. Throws UserError. */
@@ -86,4 +89,13 @@ export function checkSources(local: Sources, served: Omit<Sources, "variables">)
   const note = (path: string) =>
     !workerFiles[path] ? " (not on the worker)" : !serveFiles[path] ? " (only on the worker)" : "";
   throw new UserError(`the sources differ: ${fileList(paths.map((path) => path + note(path)))}`);
+}
+
+/** Adds the options that name the tested code to the traits of a subject. */
+export function traitsOf({ traits }: TestSubject, options: Options): Traits {
+  const named = Object.entries(settingsOf(options, ["code"])).map(([name, value]) => [
+    flagOf(name as OptionName),
+    value === true ? "on" : String(value),
+  ]);
+  return { ...Object.fromEntries(named), ...traits };
 }

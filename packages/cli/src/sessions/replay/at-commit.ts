@@ -1,10 +1,10 @@
 // --commit: runs `logs` or `replay` in a temporary copy of a commit.
+import { codeOf } from "../../subjects/choose.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
 import { relative, resolve } from "node:path";
 import { isBelow } from "@raft-stress/system/paths";
-import type { ChosenOptions } from "../../options/applicable.ts";
 import { programCommand } from "../../options/invocation.ts";
 import type { Options } from "../../options/table.ts";
-import { codePath } from "../../results/log-commits.ts";
 import type { LogHeader } from "../../results/log-file.ts";
 import { directoryNameFor } from "../../results/log-store.ts";
 import { enterCopy, leaveCopy, testedPath } from "../../terminal/commit-copy.ts";
@@ -31,7 +31,7 @@ export async function atCommit(
   work: (log: string, chosen: ChosenOptions) => Promise<number>,
 ): Promise<number> {
   const header = readHeader(log);
-  if (codePath(header.options) === undefined)
+  if (codeOf(header.options).path === undefined)
     throw new UserError(`--commit: '${log}' tests only built-in code: remove the option`);
   const userDirectory = process.cwd();
   const program = programCommand();

@@ -1,13 +1,14 @@
 // `replay --check-fix`: repeats stored failures, and says for each cause whether it is gone.
+import type { RunRequest } from "../run-tests.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
 import { existsSync, realpathSync } from "node:fs";
 import { hexHash } from "@raft-stress/system/hash";
-import { type ChosenOptions, forCommand } from "../../options/applicable.ts";
+import { forCommand } from "../../options/applicable.ts";
 import type { Options } from "../../options/table.ts";
 import { checkFixCommand } from "../../reports/fix-command.ts";
 import { realTimeWorkers } from "../../results/samples.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
-import { runTests } from "../run-tests.ts";
 import { planFixCheck } from "./fix-plan.ts";
 import { FixSuite } from "./fix-suite.ts";
 import { latestFailures, readStoredResults, type StoredResults } from "./stored-results.ts";
@@ -16,7 +17,7 @@ import { latestFailures, readStoredResults, type StoredResults } from "./stored-
  * `given` has directories of results, or logs for their causes alone. Without any, the latest
  * results are checked. Returns the exit status. Throws UserError.
  */
-export async function checkFix(given: readonly string[], all: ChosenOptions): Promise<number> {
+export async function checkFix(given: readonly string[], all: ChosenOptions, run: RunRequest) {
   const chosen = forCommand(all, "suite");
   if (chosen.given.includes("loop"))
     throw new UserError(
@@ -50,7 +51,7 @@ export async function checkFix(given: readonly string[], all: ChosenOptions): Pr
     fixVerdicts: () => suite!.verdicts(),
     acceptCauses: (tally) => suite!.acceptCauses(tally, results),
   };
-  return runTests(request, async (opened) => {
+  return run(request, async (opened) => {
     suite = new FixSuite(opened, chosen.given, check);
     await suite.open(plan.rows);
     return suite;

@@ -1,12 +1,13 @@
 // Compares a run with the one in a log.
 
+import type { SimulationIdentity } from "@raft-stress/results";
+import { variableHashesOf } from "@raft-stress/system/variables";
+import { subjectTypeOf } from "../../subjects/choose.ts";
+import { ownVersion } from "../../installation.ts";
 import { basename } from "node:path";
-import { environmentHashes, variableHashesOf } from "@raft-stress/engine/run/variables";
-import type { SimulationIdentity } from "@raft-stress/go";
+import { environmentHashes } from "@raft-stress/engine/run/variables";
 import { isSameMessage, storedCauses } from "@raft-stress/results";
 import type { FactOf } from "@raft-stress/results/facts";
-import { ownVersion } from "../../options/invocation.ts";
-import { isExternal } from "../../options/table.ts";
 import { type LogHeader, type LogOrigin, outputHashOf } from "../../results/log-file.ts";
 import type { RunFinished, RunResult } from "../../results/run-result.ts";
 import { changedVariables } from "../../subjects/process/variables.ts";
@@ -28,7 +29,7 @@ export function compareWithLog(
 ): Comparison {
   const different = (sentence: string) => ({ isSameRun: false, sentence });
   const summary = `trace hash ${result.traceHash}, ${result.events} events`;
-  if (isExternal(header.options) && header.options.clock === "real")
+  if (subjectTypeOf(header.options).usesProcesses && header.options.clock === "real")
     return different(
       "An external command may behave differently each time; the log contains its command line",
     );

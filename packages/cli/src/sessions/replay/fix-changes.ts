@@ -1,4 +1,5 @@
 // Tells whether the test that passes now is the one that failed.
+import { codeOf } from "../../subjects/choose.ts";
 import { resolve } from "node:path";
 import { isAtAnchor, locationsOf } from "@raft-stress/results";
 import { readOrEmpty } from "@raft-stress/system/files";
@@ -14,7 +15,6 @@ import {
 } from "../../results/fingerprint/anchor.ts";
 import { isTestFile } from "../../results/fingerprint/check-lines.ts";
 import { Project } from "../../results/fingerprint/project.ts";
-import { codePath } from "../../results/log-commits.ts";
 import { fileList } from "../../results/tested-files.ts";
 import { hasCodeName } from "../../subjects/process/sources.ts";
 import type { Demand } from "./fix-plan.ts";
@@ -78,7 +78,7 @@ function likeliestEdit(text: string, { scope, beside }: Check, { scopedLines, li
 /** Returns the test files that have changed, unless the whole check is at the failing line. */
 export function changeOfFiles({ failed, changedFiles, header }: Demand): TestChange | undefined {
   if (changedFiles.length === 0 || isWholeCheck(failed.found)) return undefined;
-  const { root } = new Project(resolve(header.directory, codePath(header.options) ?? "."));
+  const { root } = new Project(resolve(header.directory, codeOf(header.options).path ?? "."));
   const tests = changedFiles.filter((name) => isTestFile(name, readOrEmpty(resolve(root, name))));
   if (tests.length === 0) return undefined;
   const what = `${fileList(tests)} ${tests.length === 1 ? "has" : "have"} changed`;

@@ -1,6 +1,6 @@
 // Decides which evidence a cause needs, and which runs come next.
+import type { RateClaim } from "../../settings/settings.ts";
 import { groupBy } from "@raft-stress/system/groups";
-import type { RateClaim } from "../../options/spec.ts";
 import { runsToShowGone } from "../../results/control.ts";
 import { strengthOf } from "../../results/deciding-tests.ts";
 import { runsNeeded } from "../../results/statistics.ts";

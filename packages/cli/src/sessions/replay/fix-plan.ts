@@ -1,8 +1,10 @@
 // Derives from stored results the runs that show whether their causes are gone.
 
+import { variationOf } from "@raft-stress/results/variation";
+import { subjectTypeOf } from "../../subjects/choose.ts";
+import { ownVersion } from "../../installation.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
 import { MessageIndex } from "@raft-stress/results";
-import type { ChosenOptions } from "../../options/applicable.ts";
-import { ownVersion } from "../../options/invocation.ts";
 import {
   defaultOptions,
   differingOptions,
@@ -10,13 +12,7 @@ import {
   pickOptions,
   settingsOf,
 } from "../../options/scopes.ts";
-import {
-  type OptionName,
-  type Options,
-  optionNames,
-  optionTable,
-  variationOf,
-} from "../../options/table.ts";
+import { type OptionName, type Options, optionNames, optionTable } from "../../options/table.ts";
 import { headlineOf } from "../../reports/shown-cause.ts";
 import {
   controlOf,
@@ -167,7 +163,8 @@ export async function planFixCheck(
           const otherRelease = series.kind === "ordinary" ? otherReleaseOf(stored) : undefined;
           const own = changedVariables.length > 0 || otherRelease ? [] : series.samples;
           const samples = [...(earlier?.samples ?? []), ...own];
-          const changedFiles = await filesChangedSince(results.tally, failed, row.request);
+          const type = subjectTypeOf(row.request.options);
+          const changedFiles = await filesChangedSince(results.tally, failed, row.request, type);
           sought.demands.push({ ...series, ...common, samples, row, otherRelease, changedFiles });
         }
       }
@@ -218,7 +215,7 @@ async function seriesFor(
   const varied = variation
     ? optionNames.filter((name) => name in { ...variationOf({}), ...variation })
     : [];
-  const company = companyOf(results, failed, header);
+  const company = companyOf(results, failed, header, await subjectFor(header.options));
   const options = {
     ...header.options,
     ...pickOptions({ ...defaultOptions, ...record.options }, varied),
@@ -296,8 +293,9 @@ function addToRows(
   { before, failed, results: { tally } }: Stored,
   request: FixRow["request"],
 ): FixRow {
+  const { commandUses } = subjectTypeOf(series.options);
   // The runs of a row are numbered from that of its first log.
-  const iteration = series.options.exec?.includes("{iter}") ? header.iteration : 0;
+  const iteration = commandUses?.(series.options, "iteration") ? header.iteration : 0;
   const settings = settingsOf(request.options);
   const key = JSON.stringify([header.test, request.directory, settings, iteration, series.company]);
   const [now, then] = [request.options, series.options].map(({ maxStall }) =>

@@ -1,10 +1,10 @@
 // Makes the runs that check a fix, for one cause after another.
+import type { RateClaim } from "../../settings/settings.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
 import { invariants, pluralise } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { groupBy } from "@raft-stress/system/groups";
 import type { TestInfo } from "../../jobs/select.ts";
-import type { ChosenOptions } from "../../options/applicable.ts";
-import type { RateClaim } from "../../options/spec.ts";
 import { maxRows } from "../../reports/shown-rows.ts";
 import { longDurationText } from "../../results/control.ts";
 import type { RunResult } from "../../results/run-result.ts";

@@ -1,17 +1,19 @@
 // A regression suite made of logs. Each log is a row of the table, with its own code and options.
 
+import type { RunRequest } from "../run-tests.ts";
+import { subjectTypeOf } from "../../subjects/choose.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
 import { readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { pluralise } from "@raft-stress/results";
 import { userSuite } from "../../jobs/select.ts";
-import { type ChosenOptions, forCommand } from "../../options/applicable.ts";
-import { defaultOptions, pickOptions, subjectKind } from "../../options/scopes.ts";
+import { forCommand } from "../../options/applicable.ts";
+import { defaultOptions, pickOptions } from "../../options/scopes.ts";
 import type { Options } from "../../options/table.ts";
 import { runsForPartialFix } from "../../results/control.ts";
 import type { LogHeader } from "../../results/log-file.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
-import { runTests } from "../run-tests.ts";
 import { KeptRuns } from "./kept-runs.ts";
 import { forcingOptions, logRequest, readHeader, resultsOfLogs } from "./log-request.ts";
 import { LogSuite, type OpenRow, type OpenTest } from "./log-suite.ts";
@@ -26,7 +28,7 @@ interface KeptLog {
 }
 
 /** Runs logs and directories of logs. Returns the exit status. Throws UserError. */
-export function runKeptLogs(paths: readonly string[], all: ChosenOptions): Promise<number> {
+export function runKeptLogs(paths: readonly string[], all: ChosenOptions, run: RunRequest) {
   const { options, given, notices } = forCommand(all, "suite");
   const files = [...new Set(paths.flatMap(logsIn))];
   const logs = files.map((file) => {
@@ -44,7 +46,7 @@ export function runKeptLogs(paths: readonly string[], all: ChosenOptions): Promi
     // A fixed seed gives a pull request the same verdict each time.
     options: { ...options, seed: options.seed ?? "1", explainBudget: options.explainBudget ?? 0 },
   };
-  return runTests(request, (opened) => new KeptSuite(opened, given).open(logs));
+  return run(request, (opened) => new KeptSuite(opened, given).open(logs));
 }
 
 const logExtension = /\.log$/i;
@@ -76,7 +78,8 @@ const beforePlans = /^(?:[01]\.|2\.0\.)/;
 async function changedPart(header: LogHeader, { suite, test }: OpenTest) {
   // Logs have had their plans for several releases, in which the generators have changed.
   if ((await suite.planOf?.(header)) !== undefined) return test.part || clusterTests;
-  const isBuiltIn = subjectKind(header.options) === "script" && test.suite !== userSuite;
+  const isInProcess = !subjectTypeOf(header.options).usesProcesses;
+  const isBuiltIn = isInProcess && header.options.clock === "virtual" && test.suite !== userSuite;
   if (!isBuiltIn || !/[XP]$/.test(test.part) || !beforePlans.test(header.version ?? "0.0.0"))
     return undefined;
   return test.edition === undefined ? test.part : `${test.edition}:${test.part}`;
@@ -99,7 +102,7 @@ class KeptSuite extends LogSuite<KeptLog> {
     this.addNotices(file, request.notices);
     const open = (changes: Partial<Options>) => this.openTest(request, header.test, changes);
     const slowLines = await this.followSlowLines(file, request.options);
-    const canHavePlan = ["go", "script"].includes(subjectKind(request.options));
+    const canHavePlan = request.options.clock === "virtual";
     const plan = request.options.plan ?? (canHavePlan ? header.plan : undefined);
     const own = await open({ ...slowLines, plan });
     const ownRow = this.#row(log, own, false);

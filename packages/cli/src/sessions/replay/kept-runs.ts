@@ -1,7 +1,8 @@
 // Chooses the runs of a kept log, and says what their results show.
+import { subjectTypeOf } from "../../subjects/choose.ts";
 import { type Job, pluralise } from "@raft-stress/results";
 import type { CommandFact, QualificationKind } from "@raft-stress/results/facts";
-import { isExternal, type Options } from "../../options/table.ts";
+import type { Options } from "../../options/table.ts";
 import type { LogHeader, LogOrigin } from "../../results/log-file.ts";
 import { isTrialRun, type RunResult } from "../../results/run-result.ts";
 import { compareWithLog, reasonsToDiffer, sameCauses } from "./comparison.ts";
@@ -47,9 +48,9 @@ export class KeptRuns {
     if (iteration % 2 === 0) return seed;
     // Keep the last byte of a Go seed, which chooses the kind of delays and the goroutine order.
     if (simulation !== undefined) return seed.slice(0, -2) + logged.slice(-2);
-    return !isExternal(options)
-      ? `${logged.slice(0, 16)}@${(iteration % 100) ** 2}.${iteration}`
-      : seed;
+    return subjectTypeOf(options).usesProcesses
+      ? seed
+      : `${logged.slice(0, 16)}@${(iteration % 100) ** 2}.${iteration}`;
   }
 
   add(result: RunResult): void {

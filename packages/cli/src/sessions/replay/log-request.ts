@@ -1,37 +1,25 @@
 // Turns a log into the request that repeats its run.
 
+import { subjectFor } from "../../subjects/choose.ts";
+import { forLog } from "../../options/of-log.ts";
+import { nameBuiltIns } from "../../options/of-log.ts";
+import { subjectTypeOf } from "../../subjects/choose.ts";
+import { parseLogHeader } from "./log-header.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
+import type { Notice } from "../../settings/chosen.ts";
 import { existsSync, statSync } from "node:fs";
-import { dirname, join, normalize, relative } from "node:path";
-import { patternFor } from "../../jobs/select.ts";
-import { type ChosenOptions, forSubject, type Notice } from "../../options/applicable.ts";
-import { describeOption, formatOptions, setNamedBuiltIns } from "../../options/invocation.ts";
-import {
-  defaultOptions,
-  differingOptions,
-  namesWithRole,
-  pickOptions,
-  scopes,
-  settingRoles,
-  settingsOf,
-  subjectKind,
-} from "../../options/scopes.ts";
-import { shellWord } from "../../options/shell.ts";
-import {
-  flagOf,
-  isExternal,
-  namesCode,
-  type OptionName,
-  type Options,
-} from "../../options/table.ts";
-import { type LogHeader, parseLogHeader } from "../../results/log-file.ts";
+import { dirname, join } from "node:path";
+import { describeOption, formatOptions } from "../../options/invocation.ts";
+import { defaultOptions, differingOptions, namesWithRole, pickOptions, scopes, settingRoles, subjectKind } from "../../options/scopes.ts";
+import { flagOf, type OptionName, type Options } from "../../options/table.ts";
+import type { LogHeader } from "../../results/log-file.ts";
 import { recordFileName } from "../../results/runs-record.ts";
 import type { SessionRequest } from "../../running/request.ts";
-import { nearbyCode } from "../../subjects/user-code.ts";
 import { commitCopy } from "../../terminal/commit-copy.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { readText } from "../../terminal/text-file.ts";
 import { compareWithLog, replayComment } from "./comparison.ts";
-import { type LogPaths, logPaths, movedPackage } from "./paths.ts";
+import { logPaths } from "./paths.ts";
 
 export const usage =
   "give the log of a run (replay FILE), a directory of logs (replay DIR), " +
@@ -71,15 +59,6 @@ export const forcingOptions = [
 
 export const oneRun = { iter: 1, loop: false, until: undefined } as const;
 
-/**
- * The rule of every replay: the command line overrides what is `recorded`, which overrides the
- * environment and the configuration file.
- */
-export function withOverrides(recorded: Partial<Options>, chosen: ChosenOptions): ChosenOptions {
-  const { options, given } = chosen;
-  return { ...chosen, options: { ...options, ...recorded, ...pickOptions(options, given) } };
-}
-
 /** With `isKept`, the log tests the current checkout. Throws UserError. */
 export async function logRequest(
   header: LogHeader,
@@ -87,11 +66,11 @@ export async function logRequest(
   file: string,
   isKept = false,
 ): Promise<SessionRequest & ChosenOptions> {
-  const paths = logPaths(header, file, isKept);
-  const moved = chosen.given.includes("go") ? undefined : await movedPackage(header, paths);
-  const logged = { ...loggedSettings(header, paths), ...(moved && { go: moved }) };
+  const subject = await subjectFor(header.options);
+  const located = subject.locate(header, logPaths(header, file, isKept), chosen.given);
+  const logged = { ...loggedSettings(header), ...located.settings };
   const { options, given, notices } = forLog({ ...oneRun, seed: header.seed, ...logged }, chosen);
-  if (!isExternal(options) && options.raft === undefined) await nameBuiltIns(options, chosen);
+  await nameBuiltIns(options, chosen);
   const had = { ...logged, seed: isKept ? options.seed : header.seed };
   const names = [...namesWithRole(settingRoles, subjectKind(options)), "seed"] as const;
   const changed = differingOptions(options, had, names)
@@ -101,24 +80,23 @@ export async function logRequest(
     const [now, before] = [options, had].map((each) => describeOption(each, name));
     return { text: `${now} overrides the log, which has ${before}` };
   });
-  const runsInPlace = options.exec !== undefined && !given.includes("exec");
   const commandNames = (["before", "exec", "shell"] as const).filter((n) => !given.includes(n));
   const commands = pickOptions(logged, commandNames);
   const commandText = formatOptions(commands);
-  const { catalogue } = isExternal(options) ? {} : await import("../../jobs/catalogue.ts");
+  const needsBefore = header.lacksBefore && subjectTypeOf(options).usesProcesses && !options.before;
   const reasons = changed.map((name) => `${flagOf(name)} differs`);
   return {
-    patterns: [catalogue ? patternFor(header.test, catalogue) : header.test],
+    patterns: [(await subject.patternOf?.(header.test)) ?? header.test],
     options: withTestedPaths(options),
     usesMachine: chosen.usesMachine,
     given,
     notices: [
       ...notices,
       ...overrides,
-      ...(moved ? [movedNotice(header, moved)] : []),
-      ...(header.lacksBefore && isExternal(options) && !options.before ? [lostBefore] : []),
+      ...(located.notices ?? []),
+      ...(needsBefore ? [lostBefore] : []),
     ],
-    directory: runsInPlace ? paths.workingDirectory : process.cwd(),
+    directory: located.directory ?? process.cwd(),
     iteration: header.iteration,
     loggedHash: header.traceHash,
     loggedCommands: commandText ? `${file} runs${commandText}` : undefined,
@@ -131,12 +109,6 @@ export async function logRequest(
       return isOnlyPass && !compareWithLog(header, result, origin).isSameRun ? otherRun : undefined;
     },
   };
-}
-
-/** A log may test built-in code where a command without a log would test the user's. */
-async function nameBuiltIns(logged: Options, { options }: ChosenOptions): Promise<void> {
-  if (options.kv !== undefined && logged.kv === undefined) setNamedBuiltIns(["raft", "kv"]);
-  else if (namesCode(options) || (await nearbyCode(process.cwd()))) setNamedBuiltIns(["raft"]);
 }
 
 /** With --commit, a command that names the checkout must not run or build the code there. */
@@ -156,47 +128,14 @@ const lostBefore: Notice = {
   qualifies: "missing",
 };
 
-/** The package may have been deleted instead, and another may have a test of the same name. */
-function movedNotice({ options, test }: LogHeader, moved: string): Notice {
-  const text =
-    `the log's package '${options.go}' does not exist, so ${test} runs in '${moved}'; if it ` +
-    `has moved there, correct "go" in the log's 'external:' line`;
-  return { text, qualifies: "limits" };
-}
-
-/** Returns every setting that a log decides, with paths from the current directory. */
-function loggedSettings({ options }: LogHeader, paths: LogPaths): Partial<Options> {
-  const { raft, kv, tests, go, before } = options;
+/** Returns every setting that a log decides. */
+function loggedSettings({ options }: LogHeader): Partial<Options> {
+  const { usesProcesses } = subjectTypeOf(options);
   // If the log has none, these come from the configuration, because they change no event.
   const open = (name: OptionName) =>
-    scopes[name].role === "setup" || (name === "timeout" && !isExternal(options));
+    scopes[name].role === "setup" || (name === "timeout" && !usesProcesses);
   const decided = namesWithRole(settingRoles).filter(
     (name) => !open(name) && (scopes[name].roleIn?.includes(subjectKind(options)) ?? true),
   );
-  const local = go && paths.goPackage(go);
-  const buildsIn = go && local !== normalize(go) && relative(".", paths.workingDirectory);
-  return {
-    ...pickOptions(defaultOptions, decided),
-    ...options,
-    raft: raft && paths.file(raft),
-    kv: kv && paths.file(kv),
-    tests: tests?.map(paths.file),
-    go: local,
-    ...(before && buildsIn && { before: `cd ${shellWord(buildsIn)} && ${before}` }),
-  };
-}
-
-/** Applies the command line to a log, whose kind of tests no option can change. */
-function forLog(logged: Partial<Options>, chosen: ChosenOptions): ChosenOptions {
-  const { options } = chosen;
-  const hasProfile = chosen.given.includes("coverprofile") && logged.go !== undefined;
-  const given = chosen.given.concat(hasProfile ? "coverage" : []);
-  const all = withOverrides(logged, { ...chosen, given });
-  const go = logged.go && all.options.go;
-  const subject = subjectKind({ go, exec: logged.exec, clock: all.options.clock });
-  // Another clock may leave settings of the log without effect, too.
-  const isOtherClock = given.includes("clock") && options.clock !== logged.clock;
-  const lost = isOtherClock ? (Object.keys(settingsOf(logged)) as OptionName[]) : [];
-  const kept = forSubject({ ...all, given: [...given, ...lost] }, subject);
-  return { ...kept, given: kept.given.filter((name) => given.includes(name)) };
+  return { ...pickOptions(defaultOptions, decided), ...options };
 }

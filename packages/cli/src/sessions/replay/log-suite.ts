@@ -1,9 +1,11 @@
 // A suite whose rows come from logs. Each row has its own code and options.
 
+import { subjectTypeOf } from "../../subjects/choose.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
+import type { Notice } from "../../settings/chosen.ts";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import type { TestInfo } from "../../jobs/select.ts";
-import type { ChosenOptions, Notice } from "../../options/applicable.ts";
 import {
   defaultOptions,
   differingOptions,
@@ -12,7 +14,7 @@ import {
   settingRoles,
 } from "../../options/scopes.ts";
 import { runSettings } from "../../options/settings.ts";
-import { isExternal, type Options } from "../../options/table.ts";
+import type { Options } from "../../options/table.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { fileList } from "../../results/tested-files.ts";
@@ -87,15 +89,14 @@ export abstract class LogSuite<Source extends { readonly file: string }> impleme
       slowLines: undefined,
       iter: Math.max(...this.rows.map(({ runs }) => runs)),
     };
-    return { ...this.command, options, settings: runSettings(options, process.env.RAFT_LOG) };
+    return { ...this.command, options, settings: runSettings(options, subjectTypeOf(options), process.env.RAFT_LOG) };
   }
 
   /** Names the code that the rows test. */
   protected get testedCode(): string {
     const tested = this.rows.map(({ suite }) => {
       const { options, request } = suite.opened;
-      if (options.go !== undefined) return `--go ${options.go}`;
-      return options.exec ? `a command in ${request.directory}` : suite.subject;
+      return subjectTypeOf(options).describeCode?.(options, request.directory) ?? suite.subject;
     });
     return [...new Set(tested)].join(", ");
   }
@@ -188,7 +189,7 @@ export abstract class LogSuite<Source extends { readonly file: string }> impleme
 
   #suiteFor(request: SessionRequest): Promise<Suite> {
     const { options, directory } = request;
-    const key = JSON.stringify(isExternal(options) ? request : options);
+    const key = JSON.stringify(subjectTypeOf(options).usesProcesses ? request : options);
     if (this.#suites.has(key)) return this.#suites.get(key)!;
     const { output } = this.command;
     // Print each line once, or each log of a package would repeat the findings of go vet.
@@ -196,7 +197,7 @@ export abstract class LogSuite<Source extends { readonly file: string }> impleme
       if (!this.#printed.has(line)) output.notify(line);
       this.#printed.add(line);
     };
-    const settings = runSettings(options, process.env.RAFT_LOG);
+    const settings = runSettings(options, subjectTypeOf(options), process.env.RAFT_LOG);
     const build = JSON.stringify([options.before, directory]);
     const skipsBefore = !!request.skipsBefore || this.#prepared.has(build);
     const opened = { ...this.command, options, settings, output: { ...output, notify } };

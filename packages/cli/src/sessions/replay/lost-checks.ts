@@ -1,4 +1,5 @@
 // Finds the checks that a run lacks, although the failed runs had them.
+import { subjectTypeOf } from "../../subjects/choose.ts";
 import { coverageKeys, invariantKeys, invariants, type RunFailure } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { gapsInCounters, inputWitnesses } from "../../results/qualifications/invariants.ts";
@@ -14,7 +15,8 @@ export function lostCheck(result: RunResult, failure: RunFailure, demand: Demand
   const { results, before, options } = demand;
   const { lostChecks = [], evidence, facts = [] } = result;
   const detector = "the race detector";
-  const isUndetected = options.go !== undefined && !evidence?.checks.includes("raceDetector");
+  const hasDetector = subjectTypeOf(options).race === "detector";
+  const isUndetected = hasDetector && !evidence?.checks.includes("raceDetector");
   if (failure.kind === "race" && (isUndetected || lostChecks.includes(detector))) return detector;
   const lostBefore = lostCheckCounts(results.tally, before.test.name) ?? {};
   const lost = lostChecks.find((check) => check !== detector && !(check in lostBefore));
@@ -45,7 +47,7 @@ function gapIn(fact: CommandFact, invariant: string | undefined): string | undef
 function lacksInputs({ coverage, checkCounts }: RunResult, name: string, demand: Demand): boolean {
   const { before, options } = demand;
   const key = invariantKeys.find((each) => invariants[each].name === name);
-  if (key === undefined || options.go !== undefined) return false;
+  if (key === undefined || subjectTypeOf(options).usesProcesses) return false;
   const gaps = gapsInCounters(invariants[key]).map((each) => coverageKeys.indexOf(each));
   const witnesses = inputWitnesses(invariants[key]).map((each) => invariantKeys.indexOf(each));
   return (

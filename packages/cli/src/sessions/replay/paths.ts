@@ -1,22 +1,14 @@
 // Finds the files that a log names. The log may be from another checkout or machine.
 
+import type { LogPaths } from "../../running/subject.ts";
+import { codeOf } from "../../subjects/choose.ts";
+import { unknownRoot } from "./log-header.ts";
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { entriesIn } from "@raft-stress/system/files";
 import { isBelow, withParents } from "@raft-stress/system/paths";
-import { codePath } from "../../results/log-commits.ts";
-import { type LogHeader, unknownRoot } from "../../results/log-file.ts";
-import { subjectFor } from "../../subjects/choose.ts";
+import type { LogHeader } from "../../results/log-file.ts";
 import { checkoutOf } from "../../terminal/checkout.ts";
 import { commitCopy, testedPath } from "../../terminal/commit-copy.ts";
-
-export interface LogPaths {
-  /** These return a path relative to the current directory. */
-  file(path: string): string;
-  goPackage(path: string): string;
-  /** The directory in which to run an external command. */
-  readonly workingDirectory: string;
-}
 
 /**
  * A log that is stored in a copy of the project tests that copy, even if the original still
@@ -58,10 +50,9 @@ export function logPaths(header: LogHeader, log: string | undefined, isKept = fa
   const mayMove = checkout !== undefined && depth !== undefined;
   const stays = existsSync(directory) && !mayMove && (!isKept || isBelow(cwd, directory));
   return {
-    file: (path) => shown(find(path, existsSync)),
-    goPackage(path) {
+    find(path, mayBeCopy = (_, candidate) => existsSync(candidate)) {
       const original = resolve(directory, path);
-      return shown(find(path, (candidate) => mayBeCopyOf(original, candidate)));
+      return shown(find(path, (candidate) => mayBeCopy(original, candidate)));
     },
     workingDirectory: testedPath(stays ? directory : mayMove ? find(".", existsSync) : cwd),
   };
@@ -69,29 +60,6 @@ export function logPaths(header: LogHeader, log: string | undefined, isKept = fa
 
 /** Returns the root of the checkout whose code a replay tests, even if that code is deleted. */
 export function testedCheckout(header: LogHeader, log: string): string | undefined {
-  const path = logPaths(header, log).file(codePath(header.options) ?? ".");
+  const path = logPaths(header, log).find(codeOf(header.options).path ?? ".");
   return checkoutOf(path) ?? checkoutOf(".") ?? checkoutOf(dirname(log));
-}
-
-/** If the package of a log is gone, returns where it is now. Throws UserError if it is nowhere. */
-export async function movedPackage(header: LogHeader, paths: LogPaths) {
-  const { go } = header.options;
-  if (go === undefined || goFiles(paths.goPackage(go)).length > 0) return undefined;
-  return (await subjectFor(header.options)).findMoved?.(header);
-}
-
-/**
- * Without Git, each directory above a log is a candidate for its package, and a home directory or
- * /tmp may well contain unrelated Go files. So a copy must share the name of a file with the
- * original. If the original is gone, the copy must at least have tests.
- */
-function mayBeCopyOf(original: string, candidate: string): boolean {
-  const names = goFiles(candidate);
-  const originalNames = goFiles(original);
-  if (originalNames.length === 0) return names.some((name) => name.endsWith("_test.go"));
-  return names.some((name) => originalNames.includes(name));
-}
-
-function goFiles(directory: string): readonly string[] {
-  return entriesIn(directory).flatMap(({ name }) => (name.endsWith(".go") ? name : []));
 }

@@ -1,10 +1,11 @@
 // Finds and reads the results whose failures `replay --check-fix` looks for.
+import { codeOf } from "../../subjects/choose.ts";
+import { subjectTypeOf } from "../../subjects/choose.ts";
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { isSameMessage } from "@raft-stress/results";
 import { attempt } from "@raft-stress/system/attempt";
 import { isFile } from "@raft-stress/system/files";
-import { withParents } from "@raft-stress/system/paths";
 import type { Options } from "../../options/table.ts";
 import { FailureAcceptance } from "../../results/accepted/acceptance.ts";
 import { isFixable } from "../../results/control.ts";
@@ -139,7 +140,7 @@ function combine(records: readonly CommandRecord[], given: string | undefined): 
   const addUp = () => mergeTallies(records.map(({ tests, facts }) => tallyOf(tests, facts)));
   const [unmarked, marked] = [addUp(), addUp()];
   const recorded = record.accepted && existsSync(record.accepted) ? record.accepted : undefined;
-  const acceptance = FailureAcceptance.of({ accepted: given ?? recorded, go: record.options?.go });
+  const acceptance = FailureAcceptance.of(given ?? recorded, codeOf(record.options ?? {}));
   acceptance?.mark(marked);
   // A failure that was reported although it is accepted, as in a replay, is checked too.
   const hasAccepted = causesOf(marked).length < causesOf(unmarked).length;
@@ -204,12 +205,13 @@ function headerFromRecord({ record }: StoredResults, row: TestTally, run: Failed
         "test was run: restore the log, or run the tests again",
     );
   const { name, prefix = "" } = row.test;
-  const clock = options.clock ?? (options.exec === undefined ? "virtual" : "real");
-  const go = options.go && prefix ? packageWithPrefix(options.go, prefix) : options.go;
+  const { virtualClock, settingsOfPrefix } = subjectTypeOf(options);
+  const clock = options.clock ?? (virtualClock ? "virtual" : "real");
+  const part = prefix ? settingsOfPrefix?.(options, prefix) : undefined;
   return {
     ...run.job,
     test: name.slice(prefix.length),
-    options: { ...options, ...run.variation, clock, go },
+    options: { ...options, ...run.variation, clock, ...part },
     directory: cwd,
     outcome: run.outcome,
     cause: run.failure?.cause,
@@ -219,11 +221,4 @@ function headerFromRecord({ record }: StoredResults, row: TestTally, run: Failed
     variableSalt: "",
     traceHash: undefined,
   };
-}
-
-/** Results name only the first of several Go packages. Prefixes start at their common parent. */
-function packageWithPrefix(first: string, prefix: string): string {
-  const path = prefix.slice(0, -1);
-  const candidates = withParents(dirname(resolve(first))).map((parent) => join(parent, path));
-  return relative(".", candidates.find(existsSync) ?? basename(path)) || ".";
 }

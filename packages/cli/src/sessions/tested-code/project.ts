@@ -1,24 +1,22 @@
 // What the tested code is: the files that Git tracks, the other files that runs are known to read,
 // and the variables that these or a test runner mention. Nothing else voids an earlier run.
+import type { SubjectType } from "../../settings/subject-type.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { dirname, join, relative, resolve } from "node:path";
 import { isFile } from "@raft-stress/system/files";
-import { findUp, withSlashes } from "@raft-stress/system/paths";
-import type { Options } from "../../options/table.ts";
+import { withSlashes } from "@raft-stress/system/paths";
 import { Project } from "../../results/fingerprint/project.ts";
-import { codePath } from "../../results/log-commits.ts";
 import { filterHashes, type Hashes } from "../../results/tested-files.ts";
 import type { Session } from "../../running/request.ts";
 import { contentOf, hasCodeName, hashesOf, trackedFiles } from "../../subjects/process/sources.ts";
-import { runnerVariables, variablesIn } from "../../subjects/process/variables.ts";
 import { checkoutOf } from "../../terminal/checkout.ts";
 import { askGit } from "../../terminal/git.ts";
 
 /** Returns the root of the Go module or the project, and its tracked files if it has any. */
-export async function trackedProject(options: Partial<Options>, directory: string) {
-  const code = codePath(options);
+export async function trackedProject(options: Partial<Settings>, type: SubjectType, directory: string) {
+  const code = type.codeOf(options).path;
   const path = resolve(directory, code ?? ".");
-  const module = options.go && findUp(path, "go.mod");
-  const root = module ? dirname(module) : new Project(isFile(path) ? dirname(path) : path).root;
+  const root = type.rootOf?.(path) ?? new Project(isFile(path) ? dirname(path) : path).root;
   const isTracked = code !== undefined && checkoutOf(root) !== undefined;
   return { root, tracked: isTracked ? await trackedFiles(root) : undefined };
 }
@@ -27,33 +25,17 @@ export async function trackedProject(options: Partial<Options>, directory: strin
 const maxSources = 5000;
 
 /** Adds the code that Git does not know yet. The built-in Raft has no files. */
-export async function listProject(options: Partial<Options>, directory: string) {
-  const { root, tracked } = await trackedProject(options, directory);
-  if (codePath(options) === undefined) return { root, tracked, files: {} };
+export async function listProject(options: Partial<Settings>, type: SubjectType, directory: string) {
+  const { root, tracked } = await trackedProject(options, type, directory);
+  if (type.codeOf(options).path === undefined) return { root, tracked, files: {} };
   const listed = tracked && askGit(root, "ls-files", "-z", "--others", "--exclude-standard");
   const others = listed?.split("\0").map((name) => join(root, name)) ?? new Project(root).files;
   const untracked = hashesOf(root, others.filter(hasCodeName).slice(0, maxSources));
   return { root, tracked, files: { ...untracked, ...tracked } };
 }
 
-const configuration = /(?:^|\/)(?:package\.json|\.env[^/]*)$|\.(?:[jt]sx|ya?ml|toml|ini|cfg)$/;
 /** The scripts of CI and copied libraries mention many variables that no test reads. */
 const unrelated = /(?:^|\/)(?:\.(?:github|gitlab|circleci|buildkite)|(?:vendor|node_modules)\/)/;
-
-/** Returns the variables that a command, its runner and the named files mention; or those of Go. */
-export function projectVariables({ exec }: Partial<Options>, root: string, files: Hashes): Hashes {
-  function* texts() {
-    yield exec;
-    for (const name of Object.keys(files).filter((each) => !unrelated.test(each))) {
-      const path = join(root, name);
-      const isScript = !/\.[^/]*$/.test(name) && contentOf(path)?.indexOf("#!") === 0;
-      const mayRead = isScript || hasCodeName(name) || configuration.test(name);
-      if (exec === undefined ? name.endsWith(".go") : mayRead) yield contentOf(path);
-    }
-  }
-  const ofRunner = runnerVariables.filter((name) => exec !== undefined || /^(?:GO|TZ)/.test(name));
-  return variablesIn(texts(), ofRunner);
-}
 
 /** Returns the files and directories that raft-stress writes, relative to `root`. */
 export function outputsOf({ options, acceptance }: Session, root: string, ...more: string[]) {
@@ -66,4 +48,10 @@ export function outputsOf({ options, acceptance }: Session, root: string, ...mor
 /** Leaves out some files, and those in some directories. */
 export function without(paths: readonly string[], hashes: Hashes): Hashes {
   return filterHashes(hashes, (name) => !paths.some((each) => `${name}/`.startsWith(`${each}/`)));
+}
+
+/** Yields the content of the files below `root` that `mayRead` variables. */
+export function* projectTexts(root: string, files: Hashes, mayRead: (name: string) => boolean) {
+  for (const name of Object.keys(files))
+    if (!unrelated.test(name) && mayRead(name)) yield contentOf(join(root, name));
 }

@@ -3,8 +3,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { Facts } from "@raft-stress/results/facts";
 import { hexHash } from "@raft-stress/system/hash";
-import { describeOption } from "../../options/invocation.ts";
-import { differingOptions, namesWithRole, scopes } from "../../options/scopes.ts";
 import {
   changedFiles,
   differ,
@@ -30,6 +28,7 @@ export async function watchCode(command: Command, suite: Suite): Promise<Watched
   const { shard, output, resume } = session.options;
   // The request of a suite of logs names no code.
   const { options, directory } = session.request;
+  const type = session.commandLine.subjectTypeOf(options);
   const sources = (shard ?? output ?? resume) && hashOfFiles(suite.sources?.() ?? []);
   const unchanging = (code: TestedCode, variables?: Hashes) => ({
     atStart: code,
@@ -38,10 +37,10 @@ export async function watchCode(command: Command, suite: Suite): Promise<Watched
   });
   // Listing the files takes time, so -o does it only if nothing else identifies the code.
   const isCompared = (shard ?? resume) !== undefined;
-  if (!isCompared && !(options.exec && output)) return unchanging({ sources });
+  if (!isCompared && !(type.readsAnyFile && output)) return unchanging({ sources });
   if (subject.checkout === undefined) {
     // An edit during the runs does not reach a bundle.
-    const { root, tracked } = await trackedProject(options, directory);
+    const { root, tracked } = await trackedProject(options, type, directory);
     const files = tracked && without(outputsOf(session, root), tracked);
     const tested = files && { files, programs: {}, written: {} };
     return unchanging({ sources, tested }, backend.variables?.());
@@ -64,11 +63,11 @@ function hashOfFiles(files: readonly string[]): string {
 export function reportOtherSettings({ session, backend, tally }: Command): void {
   const [earlier, now] = [session.before.options, backend.origin.options];
   if (earlier === undefined || tally.before === 0) return;
-  for (const name of differingOptions(earlier, now, namesWithRole(["run"]))) {
+  for (const { before, after, isCheck } of session.commandLine.differences(earlier, now)) {
     const text =
-      `--resume: the earlier runs had ${describeOption(earlier, name)}, and still count, but ` +
-      `the later ones have ${describeOption(now, name)}`;
-    const qualifies = scopes[name].isCheck ? "checksOff" : "warnings";
+      `--resume: the earlier runs had ${before}, and still count, but ` +
+      `the later ones have ${after}`;
+    const qualifies = isCheck ? "checksOff" : "warnings";
     tally.facts.add({ kind: "warning", qualifies, text });
   }
 }
@@ -94,7 +93,8 @@ export function markOutdatedRuns(command: Command, code: WatchedCode): void {
   tally.facts.remove("variables", undefined);
   if (hashes) tally.facts.add({ kind: "variables", hashes });
   const changed = [...new Set([...files, ...edited, ...variables])];
-  const isUnknown = lacksFileList && (before.sources === undefined || options.exec !== undefined);
+  const { readsAnyFile } = session.commandLine.subjectTypeOf(options);
+  const isUnknown = lacksFileList && (before.sources === undefined || readsAnyFile);
   const hasChanged = changed.length > 0 || differ(before.sources, now.sources);
   if (hasChanged || isRecompiled || isUnknown) {
     const known = new Facts([...tally.facts, ...before.factsOfOthers]);

@@ -13,9 +13,10 @@ import type { Session } from "../../running/request.ts";
 import type { Checkout } from "../../running/subject.ts";
 import { currentHashes, hashesOf, isCode } from "../../subjects/process/sources.ts";
 import { watchEdits } from "./edits.ts";
-import { outputsOf, projectVariables, without } from "./project.ts";
+import { outputsOf, without } from "./project.ts";
 
-export async function watchFiles(session: Session, { describe, filesIn, programsIn }: Checkout) {
+export async function watchFiles(session: Session, checkout: Checkout) {
+  const { describe, filesIn, programsIn, variablesOf } = checkout;
   const { request, options, before } = session;
   const startMs = Date.now();
   const subject = await describe(request);
@@ -36,9 +37,10 @@ export async function watchFiles(session: Session, { describe, filesIn, programs
     const end = { files: now, programs: programsNow(), written: {} };
     return classifyChanges(session, root, atStart, end, edits.stop());
   };
+  const { readsAnyFile } = session.commandLine.subjectTypeOf(options);
   const variables = () => ({
     ...subject.variables,
-    ...projectVariables(options, root, options.exec ? { ...programs, ...files } : {}),
+    ...variablesOf(options, root, readsAnyFile ? { ...programs, ...files } : {}),
   });
   return { atStart, atEnd, variables };
 }

@@ -1,3 +1,5 @@
+import { execType } from "./subject-type.ts";
+import { reportName } from "../../results/log-store.ts";
 import { existsSync, lstatSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { setCheckouts } from "@raft-stress/results";
@@ -8,7 +10,6 @@ import { runTimeoutMs } from "../../options/settings.ts";
 import { shQuote } from "../../options/shell.ts";
 import { failingCode } from "../../results/fingerprint/anchor.ts";
 import { Project } from "../../results/fingerprint/project.ts";
-import { reportName } from "../../results/relocate.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
 import type { Suite } from "../../running/suite.ts";
@@ -111,7 +112,7 @@ async function execTarget(
   scratch: Scratch,
 ): Promise<ProcessTarget> {
   const { options } = opened;
-  const [timeoutMs, { failOnFlaky, shell }] = [runTimeoutMs(options), options];
+  const [timeoutMs, { failOnFlaky, shell }] = [runTimeoutMs(options, execType), options];
   const { directory } = project;
   const readJunit = given.includes("{junit}") ? await junitReader() : undefined;
   const invocation = invocationOf(given, directory);

@@ -1,29 +1,24 @@
+import { projectTexts } from "../../sessions/tested-code/project.ts";
+import { runnerVariables } from "../process/variables.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { withSlashes } from "@raft-stress/system/paths";
-import type { Options } from "../../options/table.ts";
 import { Project } from "../../results/fingerprint/project.ts";
 import type { Hashes } from "../../results/tested-files.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Subject, TestSubject } from "../../running/subject.ts";
 import { askGit } from "../../terminal/git.ts";
-import {
-  contentOf,
-  hasCodeName,
-  hashesOf,
-  isCode,
-  ownEntriesOf,
-  shortHash,
-  trackedFiles,
-  traitsOf,
-} from "../process/sources.ts";
+import { contentOf, hasCodeName, hashesOf, isCode, ownEntriesOf, shortHash, trackedFiles } from "../process/sources.ts";
 import { variablesIn } from "../process/variables.ts";
 import { openExec } from "./exec-command.ts";
 
 /** A command of --exec. Its runs cannot be repeated exactly, so it has few abilities. */
 export const execSubject: Subject = {
   open: (opened) => openExec(opened, opened.options.exec!),
-  checkout: { describe, programsIn },
+  locate: (_, { workingDirectory }, given) =>
+    given.includes("exec") ? {} : { directory: workingDirectory },
+  checkout: { describe, programsIn, variablesOf },
 };
 
 /** Splits a command into words, expanding variables such as `$PWD`. */
@@ -40,7 +35,7 @@ function commandWords(command: string): readonly string[] {
  * `./{test}.sh` and `cd sub && ./run`, and untracked code. On the same machine, any change to them
  * counts as an edit.
  */
-function programsIn(directory: string, { exec }: Options): Hashes {
+function programsIn(directory: string, { exec }: Settings): Hashes {
   const tokens = commandWords(exec!);
   const directories = [".", ...tokens.filter((_, i) => tokens[i - 1] === "cd")];
   const expanded = (name: string) => {
@@ -76,8 +71,21 @@ async function describe({ options, directory }: SessionRequest): Promise<TestSub
     files: hashesOf(directory, scripts),
     tracked: await trackedFiles(directory, ":/"),
     variables: variablesIn([command, ...scripts.map(contentOf)]),
-    traits: traitsOf(options),
+    traits: {},
     directories: [directory],
     patterns: [],
   };
+}
+
+const configuration = /(?:^|\/)(?:package\.json|\.env[^/]*)$|\.(?:[jt]sx|ya?ml|toml|ini|cfg)$/;
+
+function variablesOf({ exec }: Partial<Settings>, root: string, files: Hashes): Hashes {
+  const isScript = (name: string) =>
+    !/\.[^/]*$/.test(name) && contentOf(join(root, name))?.indexOf("#!") === 0;
+  const mayRead = (name: string) => hasCodeName(name) || configuration.test(name) || isScript(name);
+  function* texts() {
+    yield exec;
+    yield* projectTexts(root, files, mayRead);
+  }
+  return variablesIn(texts(), runnerVariables);
 }

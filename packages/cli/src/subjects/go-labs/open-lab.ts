@@ -1,5 +1,6 @@
 // The part of labs in a package on the virtual clock. In one that is no lab, it only says why the
 // options and the tests for labs have no effect.
+import { variationOf } from "@raft-stress/results/variation";
 import {
   explainInThread,
   gapLine,
@@ -12,7 +13,6 @@ import {
   relevantGaps,
   withAdvice,
 } from "@raft-stress/go-labs";
-import { variationOf } from "../../options/table.ts";
 import type { OpenedKind } from "../go/opened-kind.ts";
 import { type ListedPackage, type LoadedKind, usesOption } from "../go/plugin.ts";
 import { confirmNames } from "./confirm-names.ts";

@@ -1,7 +1,6 @@
 import { resolve } from "node:path";
 import { planTestsIn } from "@raft-stress/go-labs/detection";
 import { isDirectory } from "@raft-stress/system/files";
-import { runCommand } from "../../options/invocation.ts";
 import type { FinishedCommand, Suggestion } from "../../running/subject.ts";
 import { furtherPackages } from "../go/suggestion.ts";
 
@@ -16,8 +15,8 @@ function suggestPartX({ options, request, tests }: FinishedCommand): Suggestion 
   const directory = resolve(request.directory, options.go!);
   const part = planTestsIn(directory)[0]?.slice(-2);
   if (part === undefined) return undefined;
-  const command = runCommand([part], { ...options, ...forOtherTests });
-  return { why: "faults that the lab's tests never inject", command };
+  const why = "faults that the lab's tests never inject";
+  return { why, patterns: [part], changes: forOtherTests };
 }
 
 /**
@@ -32,8 +31,7 @@ export function suggestForLab(session: FinishedCommand): Suggestion | undefined 
     tests.some(({ name, isBeyond }) => !isBeyond && name.includes(word)),
   );
   if ((schedules ?? maxStall) || patterns.length === 0) return partX;
-  const stalls = { schedules: "stalls", maxStall: "500ms" };
+  const changes = { ...forOtherTests, schedules: "stalls", maxStall: "500ms" };
   const words = [...furtherPackages(session.request), ...patterns];
-  const command = runCommand(words, { ...options, ...forOtherTests, ...stalls });
-  return { why: "long stalls, as on a busy machine", command, also: partX };
+  return { why: "long stalls, as on a busy machine", patterns: words, changes, also: partX };
 }

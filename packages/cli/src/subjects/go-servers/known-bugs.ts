@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
 import { knownBugsInModule } from "@raft-stress/go-servers";
 import { pluralise } from "@raft-stress/results";
-import type { Options } from "../../options/table.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { withKnownBugs } from "../../results/accepted/add-entries.ts";
 import { writeAccepted } from "../../results/accepted/edit-file.ts";
 import {
@@ -18,7 +18,7 @@ export { knownBugsWith } from "@raft-stress/go-servers";
 /** Accepts the known bugs of the module's Raft library. Throws UserError. */
 export function acceptKnownBugs(
   directory: string,
-  { accepted }: Options,
+  { accepted }: Settings,
   print: (line: string) => void,
 ): void {
   const bugs = knownBugsInModule(readFileSync(moduleFile(resolve(directory))!, "utf8"));

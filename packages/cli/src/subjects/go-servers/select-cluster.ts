@@ -13,7 +13,7 @@ import {
 import { BadPlan, labLanguage } from "@raft-stress/plans";
 import { shownPath } from "@raft-stress/results";
 import type { TestInfo } from "../../jobs/select.ts";
-import type { Options } from "../../options/table.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 
 const supportedLibraries = "the hooks in hashicorp/raft or etcd-io/raft";
@@ -63,7 +63,7 @@ export function runnableClusterTests(
 }
 
 /** Rejects a misspelt --plan before the servers are compiled, which can take minutes. */
-export function checkPlanText({ plan }: Options, directory: string): void {
+export function checkPlanText({ plan }: Settings, directory: string): void {
   if (plan !== undefined && clusterFileIn(directory) !== undefined && !isTrialPlan(plan))
     withPlanErrors(() => parsePlan(languages, plan));
 }
@@ -100,7 +100,7 @@ export function checkClusterPlan(plan: string, system: System): void {
 }
 
 /** Returns the workloads that the options name; undefined for all. */
-export function chosenWorkloads({ plan, workloads }: Pick<Options, "plan" | "workloads">) {
+export function chosenWorkloads({ plan, workloads }: Pick<Settings, "plan" | "workloads">) {
   if (plan !== undefined) return workloadsIn(withPlanErrors(() => parsePlan(languages, plan)));
   return workloads === "none" ? [] : workloads?.split(",");
 }

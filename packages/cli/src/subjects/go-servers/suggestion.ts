@@ -1,7 +1,6 @@
+import { variationOf } from "@raft-stress/results/variation";
 import { longLogTest } from "@raft-stress/go-servers/catalogue";
 import { countOf, type Facts } from "@raft-stress/results/facts";
-import { runCommand } from "../../options/invocation.ts";
-import { variationOf } from "../../options/table.ts";
 import type { FinishedCommand, Suggestion } from "../../running/subject.ts";
 import { furtherPackages } from "../go/suggestion.ts";
 
@@ -9,12 +8,12 @@ const optInClusterTests = ["Liveness", "IOErrors", "Damage", "ClockJumps", "Long
   (name) => `TestCluster${name}`,
 );
 
-export function suggestOptInTests({ options, request, tests }: FinishedCommand) {
+export function suggestOptInTests({ request, tests }: FinishedCommand) {
   const own = tests.filter(({ name, title }) => name.includes("TestCluster") && title !== "");
   if (own.length === 0 || own.some(({ onlyWhenNamed }) => onlyWhenNamed)) return undefined;
   return {
     why: "the opt-in tests of liveness, I/O errors, damaged disks, clock jumps and large states",
-    command: runCommand([...furtherPackages(request), ...optInClusterTests], options),
+    patterns: [...furtherPackages(request), ...optInClusterTests],
   };
 }
 
@@ -35,6 +34,7 @@ export function suggestLongLog(
   const changes = { ...variationOf({}), testArgs: undefined, timeout: undefined, iter: 2 };
   return {
     why: "a long log, because no server was seen to restore a snapshot",
-    command: runCommand([...furtherPackages(request), longLogTest], { ...options, ...changes }),
+    patterns: [...furtherPackages(request), longLogTest],
+    changes,
   };
 }

@@ -1,5 +1,5 @@
 // Saves the log of a failed trial run that is not counted, before the command has a session.
-import { commandForLog, replayCommandFor } from "../../options/invocation.ts";
+import { goType } from "../go/subject-type.ts";
 import { formatLogHeader, type LogOrigin } from "../../results/log-file.ts";
 import { directoryNameFor, LogStore } from "../../results/log-store.ts";
 import type { RunResult } from "../../results/run-result.ts";
@@ -9,7 +9,7 @@ import type { OpenRequest } from "../../running/request.ts";
 export type SaveTrial = (result: RunResult, output: string) => string;
 
 export function trialSaver(
-  { options, settings, request, isQuestion }: OpenRequest,
+  { options, settings, request, isQuestion, commandLine }: OpenRequest,
   go: string,
   origin: LogOrigin,
 ): SaveTrial {
@@ -17,12 +17,12 @@ export function trialSaver(
   logs.isCreated = (options.output ?? options.resume) !== undefined;
   return (result, output) => {
     const { job, variation } = result;
-    const replay = replayCommandFor({ ...options, ...variation, go })(job.test, job.seed);
-    const header = formatLogHeader(result, { ...request, settings }, origin, replay);
+    const replay = commandLine.repeat({ ...options, ...variation, go })(job.test, job.seed);
+    const header = formatLogHeader(result, { ...request, settings, type: goType }, origin, replay);
     const log = isQuestion ? undefined : logs.save("trial", { text: header + output });
     const lines = log === undefined ? [] : [`log: ${log}`];
     if (log !== undefined && result.failure?.observed?.isStall)
-      lines.push(`next: ${commandForLog("logs", log)} --state end`);
+      lines.push(`next: ${commandLine.forLog("logs", log)} --state end`);
     return [...lines, `replay: ${replay}`].map((line) => `\n  ${line}`).join("");
   };
 }

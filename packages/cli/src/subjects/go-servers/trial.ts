@@ -1,5 +1,6 @@
 // Before any fault, a run without faults shows whether the user's file and servers work at all.
 
+import { variationOf } from "@raft-stress/results/variation";
 import type { GoRunner } from "@raft-stress/go";
 import type { StateReading } from "@raft-stress/go/raft";
 import {
@@ -24,7 +25,6 @@ import {
 } from "@raft-stress/go-servers/catalogue";
 import { formatSeconds, type RunFailure, shownPath } from "@raft-stress/results";
 import type { QualificationKind } from "@raft-stress/results/facts";
-import { variationOf } from "../../options/table.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import type { TrialFailures } from "../go/trial-failures.ts";
 import { outputOf, type VirtualRuns } from "../go/virtual-runs.ts";

@@ -3,15 +3,13 @@
 // is a hash of the line's text, its function's name, and its position among identical lines in that
 // function.
 
+import { formatSlowLines } from "@raft-stress/results/variation";
+import type { Line } from "@raft-stress/results/variation";
+import { parseSlowLines } from "@raft-stress/results/variation";
+import type { SlowLine } from "@raft-stress/results/variation";
+import { uniqueSuffix } from "@raft-stress/results/variation";
 import { dirname, join, relative } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
-import {
-  formatSlowLines,
-  type Line,
-  parseSlowLines,
-  type SlowLine,
-  uniqueSuffix,
-} from "@raft-stress/engine/run/variation";
 import { readLines } from "@raft-stress/system/files";
 import {
   anchorHash,

@@ -1,5 +1,5 @@
 // Runs a plain Go test with the hooks that record its code, which then note only its branches.
-import type { Options } from "../../options/table.ts";
+import type { Settings } from "../../settings/settings.ts";
 import type { BranchRuns, TracedJob } from "../../running/branch-runs.ts";
 import type { Hangs } from "./hangs.ts";
 import type { GoRuns } from "./record-timeline.ts";
@@ -10,7 +10,7 @@ export function seedLike(fresh: string, model: string): string {
   return fresh.slice(0, -2) + model.slice(-2);
 }
 
-export function goBranchRuns(goRuns: GoRuns, test: string, options: Options, hangs: Hangs) {
+export function goBranchRuns(goRuns: GoRuns, test: string, options: Settings, hangs: Hangs) {
   const { runner } = goRuns;
   if (!runner.canNoteBranches(test)) return undefined;
   const runs = goRuns.newRuns();

@@ -1,10 +1,10 @@
 // Tells users of macOS and Windows how to run their command on Linux, in Docker.
 
+import { packageRoot } from "../../installation.ts";
 import { existsSync } from "node:fs";
 import { basename, dirname, isAbsolute, posix, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isBelow, withParents, withSlashes } from "@raft-stress/system/paths";
-import { packageRoot } from "../../bundles.ts";
 import { shellWord, userShell } from "../../options/shell.ts";
 import { directoriesUpToRoot } from "../../results/fingerprint/project.ts";
 import type { OpenRequest } from "../../running/request.ts";

@@ -20,7 +20,6 @@ import { endless, placesOf } from "@raft-stress/timeline";
 import { execa } from "execa";
 import { parseBreakAt, sourceLines } from "../../options/break-at.ts";
 import type { RunResult } from "../../results/run-result.ts";
-import { openRequest } from "../../running/open-session.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import type { Debugging } from "../../running/subject.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
@@ -42,7 +41,7 @@ const needsNative =
  */
 export async function debugGo(
   plugins: Plugins,
-  { request, breakAt = true, step, replay }: Debugging,
+  { request, breakAt = true, step, isInteractive, open, replay }: Debugging,
 ) {
   if (step) throw new UserError("replay: --step needs a TypeScript test; for Go, use --break-at");
   const event = breakAt === true ? undefined : parseBreakAt(breakAt);
@@ -71,11 +70,11 @@ export async function debugGo(
   if (event === undefined && result.failure === undefined)
     throw new UserError("replay: this run passes, so --break-at needs an event number");
   const again = { ...request, notices: [], loggedCommands: undefined, skipsBefore: true };
-  const suite = await openGo(plugins, await openRequest({ ...again, isDebugged: true }), go!);
+  const suite = await openGo(plugins, await open({ ...again, isDebugged: true }), go!);
   try {
     return await untilInterrupted(async (cancelSignal) => {
       cancelSignal.addEventListener("abort", () => void suite.goRuns?.runner.close());
-      await stopInDelve(suite, result, event, cancelSignal);
+      await stopInDelve(suite, result, event, cancelSignal, isInteractive);
       cancelSignal.throwIfAborted();
       return status;
     });
@@ -89,6 +88,7 @@ async function stopInDelve(
   result: RunResult,
   event: number | undefined,
   cancelSignal: AbortSignal,
+  hasClient: boolean,
 ): Promise<void> {
   if (goRuns?.tests.engine !== "native") throw new UserError(needsNative);
   const { runner, tests, scratch } = goRuns;
@@ -128,7 +128,6 @@ async function stopInDelve(
       );
     const stop = await findUserFrame(delve!, point, tests, delivery);
     notify(stoppedText({ ...point, event: event ?? (tests.isLab ? point.event : 0) }, stop));
-    const hasClient = process.stdin.isTTY && process.stdout.isTTY;
     notify(attachText(delve!.address, stop.frameIndex, hasClient));
     if (hasClient) await runClient(delve!.address, stop.frameIndex, scratch.path);
     else await ended.then(({ stopped }) => stopped ?? notify("The run has ended."));

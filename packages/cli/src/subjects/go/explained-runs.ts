@@ -4,7 +4,7 @@ import { explainByStacks, passesThrough } from "@raft-stress/go";
 import { injectedStall } from "@raft-stress/go/diagnose";
 import { type Checkpoint, findingOf, type Job } from "@raft-stress/results";
 import { isBareReplay } from "../../options/settings.ts";
-import type { Options } from "../../options/table.ts";
+import type { Settings } from "../../settings/settings.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { FailedRun } from "../../results/tally.ts";
 import type { Explain } from "./opened-kind.ts";
@@ -46,7 +46,7 @@ export class ExplainedRuns {
   readonly #repeatedEvents = new Map<string, number>();
   readonly #closing = new AbortController();
 
-  constructor(runs: VirtualRuns, options: Options) {
+  constructor(runs: VirtualRuns, options: Settings) {
     const { checkDeterminism, skipInvariants = [] } = options;
     this.#isBare = isBareReplay(options) && !checkDeterminism;
     this.#comparesReplicas = !!options.checkState || options.checkFields !== undefined;

@@ -1,11 +1,12 @@
 // --coverage and --coverprofile for Go.
 
+import type { CodeBlock } from "@raft-stress/results";
+import { markUnwritten } from "../../terminal/unwritten-files.ts";
+import { writeResultFile } from "../../terminal/unwritten-files.ts";
 import { readFileSync } from "node:fs";
-import type { CodeBlock } from "@raft-stress/go";
 import { groupBy } from "@raft-stress/system/groups";
 import type { UnreachedCode } from "../../results/unreached-code.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
-import { markUnwritten, writeResultFile } from "../../terminal/output.ts";
 
 /** Returns a suite that counts the runs that reach each block of its code. */
 export function withCoverage(suite: Suite): Suite {

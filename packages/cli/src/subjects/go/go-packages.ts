@@ -6,7 +6,6 @@ import { go } from "@raft-stress/engine/build/go-tool";
 import { isDirectory } from "@raft-stress/system/files";
 import { withSlashes } from "@raft-stress/system/paths";
 import { hasSlash, isInModuleOrWorkspace, isPackagePath } from "../../options/go-paths.ts";
-import { formatOptions, programCommand } from "../../options/invocation.ts";
 import { shellWord } from "../../options/shell.ts";
 import type { PackageNames, SessionRequest } from "../../running/request.ts";
 import { loadError, rethrowGoError, tagFlags } from "./go-package.ts";
@@ -23,8 +22,8 @@ interface FoundPackages {
   readonly patterns: readonly string[];
   /** The directories of the selected packages without tests. */
   readonly untested: readonly string[];
-  /** The command that prints the tests of these packages. */
-  readonly listCommand: string;
+  /** The arguments of the command that prints the tests of these packages, without --tags. */
+  readonly listWords: readonly string[];
 }
 
 /** Splits --go and the positional arguments into packages and test patterns. Throws UserError. */
@@ -72,10 +71,7 @@ export async function findPackages(
   });
   // Without the names of tests, a parent directory may no longer identify its package.
   const listed = found.size === 1 ? packageArguments([...found.keys()], cwd) : named;
-  const listCommand =
-    `${programCommand()} list --go ${listed.map((word) => shellWord(word)).join(" ")}` +
-    formatOptions({ tags: options.tags });
-  return { packages, patterns, untested, listCommand };
+  return { packages, patterns, untested, listWords: ["list", "--go", ...listed] };
 }
 
 /** Returns the deepest common ancestor of these directories. */

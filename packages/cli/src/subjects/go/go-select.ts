@@ -1,4 +1,5 @@
-import { declaredTests, splitFlags } from "@raft-stress/engine/arguments";
+import { splitFlags } from "@raft-stress/results/variation";
+import { declaredTests } from "@raft-stress/engine/arguments";
 import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/engine/build/go-tool";
 import { type GoSelection, InvalidPattern, selectionOf } from "@raft-stress/engine/selection";
 import { selectTests, type TestInfo, type TestSelection } from "../../jobs/select.ts";

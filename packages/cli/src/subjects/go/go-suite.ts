@@ -1,11 +1,11 @@
-import { hasTestMain, joinFlags, sourcesBelow, splitFlags } from "@raft-stress/engine/arguments";
+import { joinFlags } from "@raft-stress/results/variation";
+import { splitFlags } from "@raft-stress/results/variation";
+import type { SettingName } from "../../settings/settings.ts";
+import { hasTestMain, sourcesBelow } from "@raft-stress/engine/arguments";
 import { type GoSettings, goSettings } from "@raft-stress/engine/build/go-tool";
 import { isStateNameList } from "@raft-stress/go/names";
 import type { TestInfo } from "../../jobs/select.ts";
-import { noEffect } from "../../options/applicable.ts";
 import { fromGoFlags } from "../../options/go-test-flags.ts";
-import { pickOptions } from "../../options/scopes.ts";
-import type { OptionName } from "../../options/table.ts";
 import { type OpenRequest, reportNotice } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
@@ -52,11 +52,9 @@ async function openPackages(
   given: string,
 ): Promise<GoSuite> {
   await prepareProcesses(request);
-  const { packages, patterns, untested, listCommand } = await findPackages(
-    plugins,
-    given,
-    request.request,
-  );
+  const found = await findPackages(plugins, given, request.request);
+  const { packages, patterns, untested, listWords } = found;
+  const listCommand = request.commandLine.format(listWords, { tags: request.options.tags });
   const [first] = packages as readonly [NamedPackage];
   const settings = await goSettings(first.directory).catch(rethrowGoError);
   const directories = packages.map(({ directory }) => directory);
@@ -99,16 +97,19 @@ async function openPackages(
 /** Reports the given options that need a kind of package, which only its sources show. */
 function unusedBy({ plugins, request }: GoRequest, directories: readonly string[], suite: GoSuite) {
   const namesState = isStateNameList(suite.opened.options.goNames ?? "");
-  const isUnused = (name: OptionName) =>
+  const isUnused = (name: SettingName) =>
     request.given?.includes(name) === true &&
     !directories.some((each) => usesOption(plugins, each, name));
   return [
     isUnused("workloads") &&
-      noEffect("workloads", "it needs a package that defines RaftStressCluster"),
+      {
+        text: "--workloads has no effect: it needs a package that defines RaftStressCluster",
+        qualifies: "missing" as const,
+      },
     isUnused("goNames") &&
       suite.goRuns?.tests.isLab === false &&
       !namesState &&
-      noEffect("goNames", "it needs a lab that uses labrpc"),
+      { text: "--go-names has no effect: it needs a lab that uses labrpc" },
   ].filter((notice) => notice !== false);
 }
 
@@ -133,11 +134,13 @@ function openSingle(opened: GoRequest, packages: readonly NamedPackage[], select
 function withGoFlags(opened: OpenRequest, settings: GoSettings): OpenRequest {
   const { args, options, warnings } = fromGoFlags(settings.flags);
   for (const warning of warnings) opened.warn(warning);
-  const overriding = (opened.request.given ?? []).filter((name) => name in options);
+  const overriding = (opened.request.given ?? [])
+    .filter((name) => name in options)
+    .map((name) => [name, opened.options[name]]);
   const given = splitFlags(opened.options.testArgs ?? "");
   const testArgs = joinFlags([...args.filter((each) => !given.includes(each)), ...given]);
   const all = { ...opened.options, ...options, testArgs: testArgs || undefined };
-  return { ...opened, options: { ...all, ...pickOptions(opened.options, overriding) } };
+  return { ...opened, options: { ...all, ...Object.fromEntries(overriding) } };
 }
 
 function withMovedLines(opened: OpenRequest, directories: readonly string[]): OpenRequest {

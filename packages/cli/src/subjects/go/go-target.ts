@@ -1,11 +1,7 @@
+import { selectsSubtests } from "@raft-stress/results/variation";
+import type { TestOrder } from "@raft-stress/results/variation";
 import { basename, resolve } from "node:path";
-import {
-  runArguments,
-  selectedLevel,
-  selectsSubtests,
-  sharingTests,
-  type TestOrder,
-} from "@raft-stress/engine/arguments";
+import { runArguments, selectedLevel, sharingTests } from "@raft-stress/engine/arguments";
 import { dayMs } from "@raft-stress/engine/run/variation";
 import { judgeGoPass, logCallsIn, resultsOffset, SharedOutput } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/results";
@@ -65,7 +61,8 @@ export function goTarget({
     subject:
       `--go ${basename(directory)}${race ? " with the race detector" : ""}` +
       (tags === undefined ? "" : `, tags ${tags}`),
-    go,
+    settings: { go },
+    printsTime: true,
     checks: race ? ["raceDetector"] : [],
     places,
     timeoutMs: timeoutMs + killGraceMs,

@@ -1,6 +1,8 @@
 // A sleep that outlasts the proven delay hides a race, which a delay of --max-stall shows again.
 // Only one execution of the line gets that delay, because many would add up to any timeout.
-import { formatSlowLines, maxStallMs, parseSlowLines } from "@raft-stress/engine/run/variation";
+import { formatSlowLines } from "@raft-stress/results/variation";
+import { parseSlowLines } from "@raft-stress/results/variation";
+import { maxStallMs } from "@raft-stress/engine/run/variation";
 import type { Subject } from "../../running/subject.ts";
 
 export const longestDelays: Subject["longestDelays"] & {} = ({ slowLines, maxStall }, proof) => {

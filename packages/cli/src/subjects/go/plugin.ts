@@ -1,7 +1,8 @@
+import type { SettingName } from "../../settings/settings.ts";
 import type { Build } from "@raft-stress/engine/build/instrumentation";
 import type { CompiledTests, GoRunner, TestKind } from "@raft-stress/go";
 import type { TestInfo } from "../../jobs/select.ts";
-import type { OptionName, Options } from "../../options/table.ts";
+import type { Settings } from "../../settings/settings.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import type { FinishedCommand, Subject, Suggestion } from "../../running/subject.ts";
@@ -20,7 +21,7 @@ export interface KindPlugin extends Pick<Subject, "suggestForGap"> {
   /** The tests that raft-stress adds to the package in a directory. */
   addedTests(directory: string): readonly TestInfo[];
   /** The options that have an effect in any package with such tests. */
-  readonly options?: readonly OptionName[];
+  readonly options?: readonly SettingName[];
   /** Whether all tests of these packages are of this kind, even in real time. */
   ownsAll?(build: Pick<Build, "packages">): boolean;
   /** Present if the added tests need the native engine. */
@@ -46,9 +47,9 @@ export type Plugins = readonly KindPlugin[];
 export interface LoadedKind {
   readonly kind: TestKind;
   /** Rejects options before the tests are compiled, which can take minutes. Throws UserError. */
-  checkOptions?(options: Options, directory: string): void;
+  checkOptions?(options: Settings, directory: string): void;
   /** Warns of the checks and options that have no effect in these tests. */
-  checkBuild?(tests: CompiledTests, options: Options, notify: OpenRequest["warn"]): void;
+  checkBuild?(tests: CompiledTests, options: Settings, notify: OpenRequest["warn"]): void;
   /** Returns undefined if the kind has no part in the package. */
   open(listed: ListedPackage): Promise<OpenedKind | undefined>;
 }
@@ -85,6 +86,6 @@ export function nativeOnlyIn(plugins: Plugins, directory: string) {
 }
 
 /** Reports whether an option has an effect on the tests that are added to a package. */
-export function usesOption(plugins: Plugins, directory: string, option: OptionName): boolean {
+export function usesOption(plugins: Plugins, directory: string, option: SettingName): boolean {
   return plugins.some((it) => it.options?.includes(option) && it.addedTests(directory).length > 0);
 }

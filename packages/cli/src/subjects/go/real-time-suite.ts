@@ -1,6 +1,7 @@
 // Compiles a Go package for runs in real time.
+import { goType } from "./subject-type.ts";
+import { withoutFlag } from "@raft-stress/results/variation";
 import { join } from "node:path";
-import { withoutFlag } from "@raft-stress/engine/arguments";
 import type { TestInfo } from "../../jobs/select.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
@@ -72,7 +73,7 @@ export async function openRealTime(
   const isLab = plugins.some((plugin) => plugin.ownsAll?.(places));
   if (why !== undefined) checkOrderOptions(options, names, isLab, notify);
 
-  const timeoutMs = runTimeoutMs(options);
+  const timeoutMs = runTimeoutMs(options, goType);
   const target = goTarget({ ...build, go, testArgs, args, timeoutMs, shuffle });
   const warnings = () => builtPrograms().map(rebuiltLine);
   const lostChecks = [

@@ -1,10 +1,11 @@
 // Repeats a Go run to record its timeline.
 
+import type { Settings } from "../../settings/settings.ts";
+import { variationOf } from "@raft-stress/results/variation";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import type { CompiledTests, GoJob, GoRun, GoRunner, TestKind } from "@raft-stress/go";
 import type { Job } from "@raft-stress/results";
 import type { Scope, Timeline } from "@raft-stress/timeline";
-import { type Options, variationOf } from "../../options/table.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { Scratch } from "../../running/run-directory.ts";
@@ -36,7 +37,7 @@ type RepeatedRun = Pick<RunResult, "job" | "variation" | "onFastMachine" | "viol
 /** Returns a function that executes a run again. Its variation is added to that of the run. */
 export async function repeater(
   { runner, scratch, planOf }: GoRuns,
-  options: Options,
+  options: Settings,
   { job, variation, onFastMachine, violationAt }: RepeatedRun,
   signal?: AbortSignal,
 ): Promise<Repeat> {

@@ -1,8 +1,7 @@
 import { sharingTests } from "@raft-stress/engine/arguments";
 import { maxStallMs } from "@raft-stress/engine/run/variation";
 import { explainingSteps, findingOf } from "@raft-stress/results";
-import { replayOfLog } from "../../options/invocation.ts";
-import type { Options } from "../../options/table.ts";
+import type { Settings } from "../../settings/settings.ts";
 import type { FailedRun } from "../../results/tally.ts";
 import { type Budget, minBudgetMs, moreTimeOption } from "../../running/budget.ts";
 import type { ReduceRequest, Reduction } from "../../running/reduction.ts";
@@ -19,7 +18,7 @@ import { orderOf } from "./test-order/order-of.ts";
 export async function reduceGo(
   experiments: Experiments,
   request: ReduceRequest,
-  { options, output, request: { replayedLog } }: Session,
+  { options, output, commandLine, request: { replayedLog } }: Session,
 ): Promise<Reduction> {
   const { explainBudget, plan, slowLines, startTime } = options;
   const { run, deadlines, provenLines } = request;
@@ -34,7 +33,7 @@ export async function reduceGo(
   const needsNoLine = isBrief && (request.isFrequent || hasWrongStep) && !run.failure?.plan;
   const maySearch = !isShrunk && !needsNoLine && deadlines.budgetMs >= minBudgetMs;
   const replay =
-    run.log === undefined ? experiments.command(run.job, orderOf(run), 1) : replayOfLog(run.log);
+    run.log === undefined ? experiments.command(run.job, orderOf(run), 1) : commandLine.forLog("replay", run.log);
   // A replay needs no control run, and one in real time could not honour --start-time.
   const needsControl =
     maySearch && !provenLines && !replayedLog && !startTime && !isEndingAfterSignal();
@@ -57,7 +56,7 @@ export async function reduceGo(
 /** See `Backend`. Other delays than stalls are part of what a lab or a plan must bear. */
 export async function measureDelay(
   experiments: Experiments,
-  { slowLines, maxStall }: Options,
+  { slowLines, maxStall }: Settings,
   run: FailedRun,
   cause: string,
   budget: Budget,

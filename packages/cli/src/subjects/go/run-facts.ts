@@ -1,8 +1,10 @@
-import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/engine/run/variation";
+import { formatSlowLines } from "@raft-stress/results/variation";
+import { isLine } from "@raft-stress/results/variation";
+import { parseSlowLines } from "@raft-stress/results/variation";
 import type { BusyLoop, GoRun, TestKind } from "@raft-stress/go";
 import { shownPath } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
-import type { Options } from "../../options/table.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { discardedFacts } from "../../results/discarded-facts.ts";
 import { replicaFacts, uncomparedFacts } from "../../results/replica-facts.ts";
 import { sourceOf } from "./shrinking/lines/wording.ts";
@@ -15,7 +17,7 @@ function isBusy({ exitCode, cpuMs, virtualMs = 0, systemMs }: GoRun): boolean {
 /** Returns the facts observed in a run on the virtual clock, other than its outcome. */
 export function factsOf(
   run: GoRun,
-  { slowLines = "" }: Pick<Options, "slowLines">,
+  { slowLines = "" }: Pick<Settings, "slowLines">,
 ): readonly CommandFact[] {
   const { fault, switches } = run;
   const facts = [...stateFacts(run)];

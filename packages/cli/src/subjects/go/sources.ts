@@ -1,5 +1,8 @@
 // Finds the files that the tests of Go packages depend on.
 
+import type { Hashes } from "../../results/tested-files.ts";
+import { projectTexts } from "../../sessions/tested-code/project.ts";
+import { runnerVariables } from "../process/variables.ts";
 import { existsSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
@@ -9,14 +12,7 @@ import { withSlashes } from "@raft-stress/system/paths";
 import { recordFileName } from "../../results/runs-record.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Sources, TestSubject } from "../../running/subject.ts";
-import {
-  contentOf,
-  hashesOf,
-  ownEntriesOf,
-  shortHash,
-  trackedFiles,
-  traitsOf,
-} from "../process/sources.ts";
+import { contentOf, hashesOf, ownEntriesOf, shortHash, trackedFiles } from "../process/sources.ts";
 import { variablesIn } from "../process/variables.ts";
 import { findPackages } from "./go-packages.ts";
 import type { Plugins } from "./plugin.ts";
@@ -119,7 +115,6 @@ export async function describePackages(
   const { version, system, architecture, experiment, flags, hasCgo } = settings;
   const inRoot = (path: string) => withSlashes(relative(root, path)) || ".";
   const traits = {
-    ...traitsOf(options),
     "--go": directories.map(inRoot).join(" "),
     Go: `${version} ${system}/${architecture}`,
     cgo: hasCgo ? "on" : "off",
@@ -129,4 +124,10 @@ export async function describePackages(
   const paths = [root, settings.goRoot, settings.moduleCache];
   const packageNames = packages.map(({ prefix, folderName }) => ({ prefix, folderName }));
   return { ...sources, traits, directories: paths, patterns, packageNames };
+}
+
+export function variablesOf(_: unknown, root: string, files: Hashes): Hashes {
+  const sources = projectTexts(root, files, (name) => name.endsWith(".go"));
+  const ofGo = runnerVariables.filter((name) => /^(?:GO|TZ)/.test(name));
+  return variablesIn(sources, ofGo);
 }

@@ -1,15 +1,19 @@
+import { variablesOf } from "./sources.ts";
+import { locate } from "./locate.ts";
+import { testsAfter } from "./test-order/later-tests.ts";
+import type { Frontend } from "../../running/frontend.ts";
+import type { Listing } from "../../running/subject.ts";
 import { resolve } from "node:path";
 import { runnableTests } from "@raft-stress/engine/arguments";
 import { tableLines } from "../../jobs/select.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Subject } from "../../running/subject.ts";
-import type { Output } from "../../terminal/output.ts";
 import { followAnchors } from "./anchors.ts";
 import { findPackages } from "./go-packages.ts";
 import { selectByFlags, selectGoTests } from "./go-select.ts";
 import { openGo, sourcesOfModule } from "./go-suite.ts";
 import { longestDelays } from "./longest-delays.ts";
-import { entriesOfDeletedTests, findMoved } from "./modules.ts";
+import { entriesOfDeletedTests } from "./modules.ts";
 import { addedTests, type Plugins } from "./plugin.ts";
 import { describePackages, moduleFiles } from "./sources.ts";
 import { suggest } from "./suggestion.ts";
@@ -29,6 +33,8 @@ export const goSubject = (plugins: Plugins): Subject => ({
     patternsOf: async (request) =>
       (await findPackages(plugins, request.options.go!, request)).patterns,
     filesIn: moduleFiles,
+    variablesOf,
+    hasLocations: true,
   },
   watchedFiles: async (request) =>
     (await import("./watched-files.ts")).watchedFiles(plugins, request),
@@ -38,7 +44,8 @@ export const goSubject = (plugins: Plugins): Subject => ({
     if (acceptance === undefined || selectsTests) return undefined;
     return entriesOfDeletedTests(plugins, acceptance.entries, tests, request.directory);
   },
-  findMoved: (header) => findMoved(plugins, header),
+  locate: (...logged) => locate(plugins, ...logged),
+  testsAfter: ({ test, directory, options }) => testsAfter(test, resolve(directory, options.go!)),
   followSlowLines({ slowLines, go }) {
     let hasChangedLine = false;
     const sources = () => sourcesOfModule(resolve(go!));
@@ -48,29 +55,27 @@ export const goSubject = (plugins: Plugins): Subject => ({
     return hasChangedLine ? undefined : followed;
   },
   longestDelays,
-  shrinksSlowly: true,
 });
 
 /** Reads the test names from the sources, which is faster than compiling them. */
-async function list(plugins: Plugins, request: SessionRequest, output: Output): Promise<void> {
+async function list(plugins: Plugins, request: SessionRequest, { commandLine }: Frontend): Promise<Listing> {
   const { options } = request;
-  const { packages, patterns, listCommand } = await findPackages(plugins, options.go!, request);
+  const { packages, patterns, listWords } = await findPackages(plugins, options.go!, request);
   const names = packages.map(({ prefix, directory }) => {
     const added = addedTests(plugins, directory).map(({ name }) => name);
     return [prefix, [...runnableTests(directory), ...added]] as const;
   });
   const chosen = await selectByFlags(plugins, options.testArgs, packages);
+  const listCommand = commandLine.format(listWords, { tags: options.tags });
   const { tests } = selectGoTests(patterns, chosen, new Map(names), listCommand);
   const isAll = patterns.length === 0 && !options.testArgs;
   const added = [...chosen.added].map(([name, test]) => ({ ...test, name }));
   const unnamed = isAll ? added.filter(({ onlyWhenNamed }) => onlyWhenNamed) : [];
-  for (const { name } of tests.filter(({ isBeyond }) => !isBeyond)) output.print(name);
-  for (const line of tableLines(tests.filter(({ isBeyond }) => isBeyond))) output.print(line);
-  if (unnamed.length > 0) {
-    // This goes to stderr, because scripts read stdout as the list of default tests.
-    output.notify(
-      `\nAdditional fault tests (run only if selected by ${unnamed[0]!.part} or by name)`,
-    );
-    for (const line of tableLines(unnamed)) output.notify(line);
-  }
+  const lines = [
+    ...tests.filter(({ isBeyond }) => !isBeyond).map(({ name }) => name),
+    ...tableLines(tests.filter(({ isBeyond }) => isBeyond)),
+  ];
+  if (unnamed.length === 0) return { lines };
+  const heading = `Additional fault tests (run only if selected by ${unnamed[0]!.part} or by name)`;
+  return { lines, remarks: [`\n${heading}`, ...tableLines(unnamed)] };
 }

@@ -1,6 +1,5 @@
+import { variationOf } from "@raft-stress/results/variation";
 import { isPackagePath } from "../../options/go-paths.ts";
-import { runCommand } from "../../options/invocation.ts";
-import { type Options, variationOf } from "../../options/table.ts";
 import type { Tally } from "../../results/tally.ts";
 import type { FinishedCommand, Suggestion } from "../../running/subject.ts";
 import type { Plugins } from "./plugin.ts";
@@ -20,32 +19,28 @@ function suggestForPlainTests(
   { options, request, tests }: FinishedCommand,
   { facts }: Tally,
 ): Suggestion | undefined {
-  const command = (changes: Partial<Options>) =>
-    runCommand(request.patterns, { ...options, ...changes });
+  const { patterns } = request;
   const canShuffle = !options.shuffle && !options.testOrder;
   const isPlain = tests.every(({ title }) => title === "");
   const hasCompany = new Set(tests.map(({ prefix }) => prefix)).size < tests.length;
-  const shuffle = {
-    why: "the tests in random orders",
-    command: command({ shuffle: true }),
-  };
+  const shuffle = { why: "the tests in random orders", patterns, changes: { shuffle: true } };
   const also = canShuffle && isPlain && hasCompany ? shuffle : undefined;
   if (!options.race && facts.of("raceDetectable").length > 0)
-    return { why: "the race detector", command: command({ race: true }), also };
+    return { why: "the race detector", patterns, changes: { race: true }, also };
   if ((options.schedules ?? options.maxStall) !== undefined) return also;
   const why = "delays of over 50 ms, as on a busy machine";
-  return { why, command: command({ maxStall: "1000ms" }), also };
+  return { why, patterns, changes: { maxStall: "1000ms" }, also };
 }
 
 /** Suggests the runs that a Go command's options or their defaults have excluded. */
 function suggestOtherSchedules({ options, request }: FinishedCommand): Suggestion | undefined {
   const { plan, slowLines, schedules, startTime, iter } = options;
-  const command = (changes: Partial<Options>) =>
-    runCommand(request.patterns, { ...options, ...changes });
+  const { patterns } = request;
   if (plan ?? slowLines ?? startTime ?? (schedules === "in-turn" || undefined))
     return {
       why: "runs with random faults and schedules",
-      command: command({ ...variationOf({}), iter: Math.max(100, iter) }),
+      patterns,
+      changes: { ...variationOf({}), iter: Math.max(100, iter) },
     };
   return undefined;
 }

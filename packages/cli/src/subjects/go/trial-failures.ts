@@ -1,21 +1,20 @@
 // Besides the runs that the user asks for, trial runs examine the tested code: its servers, its
 // messages and its need for speed. They have fixed seeds and their own plan and schedule.
+import type { RepeatCommand } from "../../running/frontend.ts";
 import type { GoRunner, Variation } from "@raft-stress/go";
-import { replayCommandFor } from "../../options/invocation.ts";
-import type { LogOrigin } from "../../results/log-file.ts";
 import { discard, hasNoVerdict, type JudgedRun } from "./virtual-runs.ts";
 
 /** Keeps the first failed trial run of each test and cause, until the command counts it. */
 export class TrialFailures {
   readonly #runner: GoRunner;
-  readonly #origin: LogOrigin;
+  readonly #repeat: (variation: Variation) => RepeatCommand;
   readonly #announce: (line: string) => void;
   readonly #seen = new Set<string>();
   readonly #kept: JudgedRun[] = [];
 
-  constructor(runner: GoRunner, origin: LogOrigin, announce: (line: string) => void) {
+  constructor(runner: GoRunner, repeat: (variation: Variation) => RepeatCommand, announce: (line: string) => void) {
     this.#runner = runner;
-    this.#origin = origin;
+    this.#repeat = repeat;
     this.#announce = announce;
   }
 
@@ -34,7 +33,7 @@ export class TrialFailures {
       return;
     }
     this.#seen.add(key);
-    const command = replayCommandFor({ ...this.#origin.options, ...variation })(job.test, job.seed);
+    const command = this.#repeat(variation)(job.test, job.seed);
     const proof = { type: "trial", sentence: "this failure is from a trial run", command };
     // A negative iteration is none that --resume or `merge` expects.
     const numbered = { ...job, iteration: -this.#seen.size };

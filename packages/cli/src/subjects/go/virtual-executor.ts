@@ -1,5 +1,5 @@
+import type { TestOrder } from "@raft-stress/results/variation";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { TestOrder } from "@raft-stress/engine/arguments";
 import { describeProgress, describeStopPosition, isUnfinished } from "@raft-stress/go/diagnose";
 import { type Job, locationsOf } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";

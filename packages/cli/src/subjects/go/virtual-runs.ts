@@ -1,7 +1,9 @@
+import type { TestOrder } from "@raft-stress/results/variation";
+import { variationOf } from "@raft-stress/results/variation";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { explanationLines } from "@raft-stress/checks/explain";
-import { sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
+import { sharingTests } from "@raft-stress/engine/arguments";
 import {
   CannotCompile,
   type GoJob,
@@ -23,7 +25,7 @@ import {
 } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { checkedFieldsOf } from "../../options/settings.ts";
-import { type Options, variationOf } from "../../options/table.ts";
+import type { Settings } from "../../settings/settings.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { stallText } from "../../results/stalls.ts";
 import { filesOf, type Scratch, writeArtifacts } from "../../running/run-directory.ts";
@@ -50,7 +52,7 @@ export interface JudgedRun {
 export interface VirtualRunsDependencies {
   readonly runner: GoRunner;
   readonly scratch: Scratch;
-  readonly options: Options;
+  readonly options: Settings;
   readonly kinds: readonly OpenedKind[];
   /** See `SessionRequest`. */
   readonly loggedHash?: string | undefined;
@@ -102,7 +104,7 @@ export class VirtualRuns {
   readonly kinds: readonly OpenedKind[];
   readonly #runner: GoRunner;
   readonly #scratch: Scratch;
-  readonly #options: Options;
+  readonly #options: Settings;
   readonly #pending: CommandFact[];
   readonly #speedFindings = new Map<string, SpeedFinding>();
   readonly #onTrialFailure;
@@ -393,7 +395,7 @@ export function outputOf({ run, outputFile }: Omit<JudgedRun, "result">): string
 }
 
 /** Returns the virtual time limit for one run of a test. */
-export function timeoutOf(runner: GoRunner, test: string, { timeout, plan }: Options): number {
+export function timeoutOf(runner: GoRunner, test: string, { timeout, plan }: Settings): number {
   return timeout ?? runner.kindOf(test).timeoutMs?.(plan) ?? runner.timeoutMs;
 }
 

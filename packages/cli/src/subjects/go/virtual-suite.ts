@@ -1,5 +1,7 @@
+import { goType } from "./subject-type.ts";
+import { selectsSubtests } from "@raft-stress/results/variation";
 import { basename } from "node:path";
-import { hasTestMain, selectsSubtests, sharingTests } from "@raft-stress/engine/arguments";
+import { hasTestMain, sharingTests } from "@raft-stress/engine/arguments";
 import { DoesNotLink, type GoSettings } from "@raft-stress/engine/build/go-tool";
 import {
   CannotCompile,
@@ -12,10 +14,7 @@ import {
 import { shownPath } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { formatDuration } from "../../options/durations.ts";
-import { replayCommandFor } from "../../options/invocation.ts";
-import { settingsOf } from "../../options/scopes.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
-import type { Options } from "../../options/table.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
@@ -108,7 +107,7 @@ export async function openVirtual(
       kinds: testKinds,
       directory,
       workers: maxWorkers ?? options.workers,
-      timeoutMs: runTimeoutMs(options),
+      timeoutMs: runTimeoutMs(options, goType),
       formatLimit: formatDuration,
       selectsSubtests: selectsSubtests(options.testArgs),
       tags,
@@ -139,10 +138,10 @@ export async function openVirtual(
         await runner.close();
         throw error;
       });
-    const origin = originOf(options, tested.go, tests);
+    const origin = originOf(opened, tested.go, tests);
     const trialFailures = new TrialFailures(
       runner,
-      origin,
+      (variation) => opened.commandLine.repeat({ ...origin.options, ...variation }),
       opened.isQuestion ? () => {} : announce,
     );
     const listed: ListedPackage = {
@@ -236,11 +235,12 @@ export async function openVirtual(
   }
 }
 
-function originOf(options: Options, go: string, tests: CompiledTests): LogOrigin {
+function originOf({ options, commandLine }: OpenRequest, go: string, tests: CompiledTests): LogOrigin {
   const { codeHash, sourceHash, simulation } = tests;
   // Naming the engine makes the replay command reproduce a run from macOS on Linux too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
-  return { options: settingsOf({ ...options, go, engine }), codeHash, sourceHash, simulation };
+  const recorded = commandLine.recorded({ ...options, go, engine });
+  return { options: recorded, codeHash, sourceHash, simulation };
 }
 
 function backend(
@@ -254,7 +254,8 @@ function backend(
   const { tests, origin } = goRuns;
   const pages = new PageRecorder(goRuns, session);
   const { loggedHash } = session.request;
-  const replayInRealTime = replayCommandFor(settingsOf({ ...origin.options, clock: "real" }));
+  const { repeat, recorded } = session.commandLine;
+  const replayInRealTime = repeat(recorded({ ...origin.options, clock: "real" }));
   const detectorRuns = new DetectorRuns(realTime, ({ test, seed }) => replayInRealTime(test, seed));
   const executor = new VirtualExecutor({ ...parts, detectorRuns, options, loggedHash });
   const experiments: Experiments = {
@@ -281,7 +282,7 @@ function backend(
       const isAlone = all.testOrder === undefined || !sharingTests(test, all);
       const order = isAlone && { testOrder: undefined, repeat: 1 };
       const changed = { schedules, workloads, ...order, shuffle: false };
-      return replayCommandFor({ ...all, ...changed }, runs)(test, seed);
+      return repeat({ ...all, ...changed }, runs)(test, seed);
     },
   };
   return {
@@ -306,7 +307,7 @@ function backend(
       const ordered = order
         ? { ...order, shuffle: false }
         : (realTime.orderOf({ test, seed }) ?? unsharedOptions(origin.options));
-      return replayCommandFor({ ...origin.options, ...ordered })(test, seed);
+      return repeat({ ...origin.options, ...ordered })(test, seed);
     },
     saved: (...saved) => realTime.saved(...saved),
   };

@@ -1,10 +1,10 @@
+import type { Settings } from "../../settings/settings.ts";
 import { setImmediate } from "node:timers/promises";
 import { goSeconds } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import type { RunOrder } from "../../jobs/order.ts";
 import { shellWord } from "../../options/shell.ts";
-import { environmentName, type Options } from "../../options/table.ts";
 import { flakyCases } from "../../results/cases.ts";
 import { discardedFacts } from "../../results/discarded-facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
@@ -35,7 +35,7 @@ import { runProcess } from "./run-process.ts";
 import type { ExternalJob, ProcessSpec, ProcessTarget, RunPlace } from "./target.ts";
 
 interface ExecutorParts {
-  readonly options: Options;
+  readonly options: Settings;
   readonly target: ProcessTarget;
   readonly scratch: Scratch;
   readonly order: Pick<RunOrder, "throughRound">;
@@ -164,11 +164,10 @@ export class ExternalExecutor implements Executor {
     const verdict = target.judge(job, ending, log, options);
     const hasPassed = verdict.outcome === "pass";
     const { seconds, ...lab } = (hasPassed && parseLabLine(log.tail())) || {};
-    // Only a test of --go has a time of its own. A command may run any number of tests.
     const testSeconds = () => (hasPassed ? seconds : goSeconds(log.whole()));
     return {
       ...verdict,
-      seconds: (target.go === undefined ? undefined : testSeconds()) ?? ending.realMs / 1000,
+      seconds: (target.printsTime ? testSeconds() : undefined) ?? ending.realMs / 1000,
       realMs: ending.realMs,
       ...lab,
       ...((!hasPassed || options.archive || flakyCases(verdict).length > 0) && {
@@ -248,9 +247,9 @@ function withDiscarded(result: Omit<RunResult, "job">, place: RunPlace | undefin
  * command that prints its environment must not reveal the Redis password.
  */
 const withoutOwnOptions = {
-  [environmentName("redis")]: undefined,
-  [environmentName("exec")]: undefined,
-  [environmentName("go")]: undefined,
+  RAFT_STRESS_REDIS: undefined,
+  RAFT_STRESS_EXEC: undefined,
+  RAFT_STRESS_GO: undefined,
 };
 
 function directoryVariables({

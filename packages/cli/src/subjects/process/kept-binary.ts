@@ -1,9 +1,9 @@
 // Keeps a test binary beside the logs. One that the user built with `go test -c` has the same name
 // and looks the same, so a hash in a second file tells which one is ours.
+import { markUnwritten } from "../../terminal/unwritten-files.ts";
 import { copyFileSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { replaceWithDraft, writeAtomically } from "@raft-stress/system/atomic-write";
-import { markUnwritten } from "../../terminal/output.ts";
 import { internalFile, isOwnFile, isTaken } from "../../terminal/own-files.ts";
 import { shortHash } from "./sources.ts";
 

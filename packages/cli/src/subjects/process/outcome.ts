@@ -1,3 +1,4 @@
+import type { Settings } from "../../settings/settings.ts";
 import {
   anyCause,
   type IsLog,
@@ -8,7 +9,6 @@ import {
 } from "@raft-stress/go/diagnose";
 import { causeOf, type Verdict, verdict } from "@raft-stress/results";
 import { formatDuration } from "../../options/durations.ts";
-import type { Options } from "../../options/table.ts";
 import type { RunLog } from "./run-log.ts";
 
 /** How a run's main process exited. */
@@ -27,7 +27,7 @@ export interface ProcessExit {
 }
 
 /** What happens to a run that exceeds its time limit. */
-export type TimeLimits = Pick<Options, "grace" | "timeoutSignal" | "keepHung">;
+export type TimeLimits = Pick<Settings, "grace" | "timeoutSignal" | "keepHung">;
 
 interface JudgedTest {
   readonly test: string;

@@ -1,10 +1,9 @@
+import type { Frontend } from "../../running/frontend.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import type { TestInfo } from "../../jobs/select.ts";
-import { replayCommandFor } from "../../options/invocation.ts";
-import { settingsOf } from "../../options/scopes.ts";
-import type { Options } from "../../options/table.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
@@ -51,7 +50,7 @@ export function processSuite(
   scratch: Scratch,
   select: () => Promise<readonly TestInfo[]>,
 ): Suite {
-  const options: Options = { ...opened.options, clock: "real" };
+  const options: Settings = { ...opened.options, clock: "real" };
   let executor: ExternalExecutor | undefined;
   return {
     opened: {
@@ -66,8 +65,7 @@ export function processSuite(
       const firstIteration = request.iteration ?? 0;
       const parts = { options, target, scratch, order, keepDirectory, firstIteration };
       executor = new ExternalExecutor(parts);
-      const { notify } = opened.output;
-      return backend({ ...options, go: target.go }, request.directory, target, executor, notify);
+      return backend({ ...options, ...target.settings }, request.directory, target, executor, opened);
     },
     async close() {
       await executor?.close();
@@ -78,17 +76,17 @@ export function processSuite(
 }
 
 function backend(
-  options: Options,
+  options: Settings,
   directory: string,
   { keep }: ProcessTarget,
   executor: ExternalExecutor,
-  notify: (line: string) => void,
+  { commandLine, output: { notify } }: Frontend,
 ): Backend {
   let kept = false;
   return {
     executor,
-    origin: { options: settingsOf(options) },
-    replayCommand: replayCommandFor(options, 1, directory),
+    origin: { options: commandLine.recorded(options) },
+    replayCommand: commandLine.repeat(options, 1, directory),
     saved({ outcome }, logs) {
       if (kept || outcome === "pass" || keep === undefined) return;
       kept = true;

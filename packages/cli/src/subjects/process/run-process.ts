@@ -1,10 +1,10 @@
+import type { Settings } from "../../settings/settings.ts";
 import { closeSync, openSync } from "node:fs";
 import { constants } from "node:os";
 import { join } from "node:path";
 import { readOrEmpty } from "@raft-stress/system/files";
 import { sendSignal } from "@raft-stress/system/processes";
 import { execa } from "execa";
-import type { Options } from "../../options/table.ts";
 import { checkDescriptors } from "../../running/machine-load.ts";
 import type { RunDirectory } from "../../running/run-directory.ts";
 import { setLongTimeout } from "../../running/timer.ts";
@@ -28,7 +28,7 @@ interface ProcessRequest {
 /** Runs the process of a run in its own process group, and enforces the time limit. */
 export async function runProcess(
   request: ProcessRequest,
-  options: TimeLimits & Pick<Options, "timing">,
+  options: TimeLimits & Pick<Settings, "timing">,
   processes: RunProcesses,
   run: number,
 ) {

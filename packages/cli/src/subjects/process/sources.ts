@@ -6,10 +6,8 @@ import { entriesIn, statOf } from "@raft-stress/system/files";
 import { hexHash } from "@raft-stress/system/hash";
 import { withSlashes } from "@raft-stress/system/paths";
 import { execa } from "execa";
-import { settingsOf } from "../../options/scopes.ts";
-import { flagOf, type OptionName, type Options } from "../../options/table.ts";
 import { differingKeys, type Hashes } from "../../results/tested-files.ts";
-import type { Sources, Traits } from "../../running/subject.ts";
+import type { Sources } from "../../running/subject.ts";
 import { withoutRepository } from "../../terminal/git.ts";
 
 export function shortHash(content: string | Buffer): string {
@@ -87,13 +85,4 @@ export function isCode(path: string): boolean {
 
 export function hasCodeName(path: string): boolean {
   return codeExtensions.test(path) || buildFiles.test(basename(path));
-}
-
-/** Returns the options that name the tested code. */
-export function traitsOf(options: Options): Traits {
-  const named = Object.entries(settingsOf(options, ["code"])).map(([name, value]) => [
-    flagOf(name as OptionName),
-    value === true ? "on" : String(value),
-  ]);
-  return Object.fromEntries(named);
 }

@@ -1,4 +1,5 @@
-import type { LeftFile } from "@raft-stress/engine/files/left-files";
+import type { LeftFile } from "@raft-stress/system/files";
+import type { Settings } from "../../settings/settings.ts";
 import type { Job, Verdict } from "@raft-stress/results";
 import type { RunCheck } from "@raft-stress/results/facts";
 import type { TestInfo } from "../../jobs/select.ts";
@@ -55,8 +56,10 @@ export interface RunPlaces {
 export interface ProcessTarget {
   /** The name in the header and in `runs.json`. */
   readonly subject: string;
-  /** The package of a Go test, as the user gave it. */
-  readonly go?: string;
+  /** The settings that select only this target, such as one of several Go packages. */
+  readonly settings?: Partial<Settings>;
+  /** Whether a process runs one Go test, and prints its time. A command may run any number. */
+  readonly printsTime?: boolean;
   /** Where runs work instead of the directory that `launch` returns. */
   readonly places?: RunPlaces;
   /** Real milliseconds until a run is sent the timeout signal. */

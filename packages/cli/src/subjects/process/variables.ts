@@ -1,6 +1,6 @@
 // The environment variables that belong to the tested code: those that it or its runner mentions.
 // Only their hashes are kept. The hash of one that is not set is empty.
-import { variableHashesOf } from "@raft-stress/engine/run/variables";
+import { variableHashesOf } from "@raft-stress/system/variables";
 import type { Hashes } from "../../results/tested-files.ts";
 
 /** Test runners and the runtimes of languages read these, whatever the project says. */

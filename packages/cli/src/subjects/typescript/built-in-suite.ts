@@ -3,8 +3,6 @@ import { parseSeed } from "@raft-stress/results";
 import { readOrEmpty } from "@raft-stress/system/files";
 import { hexHash } from "@raft-stress/system/hash";
 import { patternFor, selectTests, type TestInfo } from "../../jobs/select.ts";
-import { replayCommandFor } from "../../options/invocation.ts";
-import { settingsOf } from "../../options/scopes.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { Executor } from "../../running/executor.ts";
@@ -135,7 +133,7 @@ const defaultBudgetMs = 6000;
 function backend(
   executor: Executor,
   setup: WorkerSetup,
-  { options, settings, tests, request }: Session,
+  { options, settings, tests, request, commandLine }: Session,
 ): Backend {
   // A replay shows the run of its log, unless the command line asks for a shorter one.
   const keepsRun = request.comment !== undefined && !request.given?.includes("explainBudget");
@@ -149,7 +147,7 @@ function backend(
     });
     return result;
   };
-  const replayCommand = replayCommandFor(options);
+  const replayCommand = commandLine.repeat(options);
   return {
     executor,
     ...(settings.clock === "virtual" && { reduce, runUncounted }),
@@ -163,10 +161,7 @@ function backend(
         return recorded.failure?.cause === failure?.cause ? recorded : {};
       },
     }),
-    origin: {
-      options: settingsOf(options),
-      ...hashesOf(setup),
-    },
+    origin: { options: commandLine.recorded(options), ...hashesOf(setup) },
     replayCommand: (test, seed) => replayCommand(patternFor(test, tests), seed),
   };
 }

@@ -1,13 +1,12 @@
+import type { Notifier } from "../../running/frontend.ts";
 import { spawn } from "node:child_process";
 import { formatSeconds, withScriptPositions } from "@raft-stress/results";
 import { wholeRun } from "@raft-stress/timeline";
-import { forCommand } from "../../options/applicable.ts";
 import { notDebuggable, parseBreakAt, sourceLines } from "../../options/break-at.ts";
 import { hasSameHashes } from "../../results/run-result.ts";
-import { openRequest, openSession } from "../../running/open-session.ts";
+import { openSession } from "../../running/open-session.ts";
 import type { Debugging } from "../../running/subject.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
-import type { Output } from "../../terminal/output.ts";
 import { hashesOf, selectBuiltIn, subjectOf } from "./built-in-suite.ts";
 import { bundle, hasUserCode, implementationFiles } from "./implementation.ts";
 import { findUserTests } from "./user-tests.ts";
@@ -15,8 +14,9 @@ import type { DebugMessage } from "./workers/debugged.ts";
 import { type DebuggedRun, type Ended, runDebugged } from "./workers/debugged-run.ts";
 
 /** Repeats a run in a debugger, or prints it event by event. Returns the exit status. */
-export async function debugRun({ request, breakAt, step, printSteps }: Debugging) {
-  const opened = await openRequest({ ...request, ...forCommand(request, "step") });
+export async function debugRun(debugging: Debugging) {
+  const { request, breakAt, step, isInteractive, open, printSteps } = debugging;
+  const opened = await open(request, true);
   const { options, output, settings } = opened;
   const event = parseBreakAt(breakAt ?? "1");
   if (options.clock === "real") throw notDebuggable();
@@ -36,7 +36,7 @@ export async function debugRun({ request, breakAt, step, printSteps }: Debugging
     setup: { ...bundles, settings },
     job: { test: tests[0]!.name, iteration: 0, seed },
   };
-  if (!step) return stopAt(run, event, output);
+  if (!step) return stopAt(run, event, output, isInteractive);
   const { result } = await runDebugged(run);
   const origin = { options, ...hashesOf(run.setup) };
   const comparison = request.comment?.({ result, test: 0, log: undefined }, origin);
@@ -50,15 +50,14 @@ export async function debugRun({ request, breakAt, step, printSteps }: Debugging
         "of another run",
     );
   const shown = isSame ? result : recorded.result;
-  return printSteps({ ...shown, timeline: recorded.timeline! }, event, output);
+  return printSteps({ ...shown, timeline: recorded.timeline! }, event);
 }
 
 /**
  * Repeats a run that waits for a debugger before an event, and stops at the first statement of the
  * user's code in that event. In a terminal, also starts `node inspect`. Returns the exit status.
  */
-async function stopAt(run: DebuggedRun, event: number, output: Output): Promise<number> {
-  const hasClient = process.stdin.isTTY && process.stdout.isTTY;
+async function stopAt(run: DebuggedRun, event: number, output: Notifier, hasClient: boolean) {
   const end = await runDebugged(run, event, (message) => {
     if (message.type === "stopped") output.notify(stoppedText(message, event));
     else {

@@ -1,15 +1,15 @@
-import type { OptionalMethod } from "@raft-stress/harness";
+import type { OptionalMethod } from "@raft-stress/results";
+import { runTimeoutMs } from "../../options/settings.ts";
+import { typeScriptType } from "./subject-type.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { registerSourceMap } from "@raft-stress/results";
 import type { TestInfo } from "../../jobs/select.ts";
 import { formatDuration } from "../../options/durations.ts";
-import type { Options } from "../../options/table.ts";
 import type { BatchEnd, Executor } from "../../running/executor.ts";
-import { goalOf } from "../../running/goal.ts";
 import { codePosition } from "../../running/lost-run.ts";
 import { checkDescriptors, processors } from "../../running/machine-load.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
-import { sanitise } from "../../terminal/output.ts";
 import { raftFile } from "./loading/raft-file.ts";
 import { loadLimitMs } from "./workers/run-watch.ts";
 import type { WorkerSetup } from "./workers/task.ts";
@@ -53,7 +53,7 @@ export async function startPool(
   // In a replay of several logs, only some may have the virtual clock.
   const maxWorkers = settings.clock === "virtual" ? opened.maxWorkers : undefined;
   const { workers } = options;
-  const { timeoutMs } = goalOf(options);
+  const timeoutMs = runTimeoutMs(options, typeScriptType);
   // One extra thread is needed to repeat the runs of a lost thread.
   checkDescriptors(descriptorsPerThread * (Math.min(workers, processors) + 1));
   const isBuiltIn = !hasUserCode(files);
@@ -67,9 +67,7 @@ export async function startPool(
     return { executor: new Pool({ setup, workers, maxWorkers, timeoutMs }), setup };
   }
   const { ChildPool } = await import("./workers/child-pool.ts");
-  const { notify } = opened.output.colour;
-  const print = (text: string) => void process.stderr.write(sanitise(text, notify));
-  const executor = new ChildPool(options.clock, print);
+  const executor = new ChildPool(options.clock, opened.output.relay);
   const setup = { ...(await bundle(files, opened)), settings, coverage: options.coverage };
   executor.setUp({ setup, workers, maxWorkers, timeoutMs });
   return { executor, setup };
@@ -122,7 +120,7 @@ export async function bundle(
  */
 export async function loadUserCode(
   executor: Executor,
-  options: Options,
+  options: Settings,
   tests: readonly TestInfo[],
 ): Promise<Omit<Extract<BatchEnd, { readonly type: "done" }>, "type">> {
   const { raft, kv } = options;
@@ -138,7 +136,7 @@ export async function loadUserCode(
   if (end.type === "fault") throw new Error(end.stack);
   // Loading completes when the first server starts. Any later failure is reported by the runs.
   if (end.event > 0 && options.tests === undefined) return {};
-  const limit = formatDuration(loadLimitMs(goalOf(options).timeoutMs));
+  const limit = formatDuration(loadLimitMs(runTimeoutMs(options, typeScriptType)));
   const problem =
     end.why === "timeout"
       ? `did not load within ${limit}${codePosition(end.stack)}`
@@ -168,7 +166,7 @@ export interface SupportedTests {
 /** Loads the user's code to find out which tests it can run. Throws UserError if it is unusable. */
 export async function supportedTests(
   executor: Executor,
-  options: Options,
+  options: Settings,
   tests: readonly TestInfo[],
 ): Promise<SupportedTests> {
   const { methods } = await loadUserCode(executor, options, tests);

@@ -1,8 +1,9 @@
+import type { Frontend } from "../../running/frontend.ts";
+import type { Listing } from "../../running/subject.ts";
 import { catalogue } from "../../jobs/catalogue.ts";
 import { selectTests, type TestInfo, tableLines, userSuite } from "../../jobs/select.ts";
 import { openRequest } from "../../running/open-session.ts";
 import type { SessionRequest } from "../../running/request.ts";
-import type { Output } from "../../terminal/output.ts";
 import {
   implementationFiles,
   type SupportedTests,
@@ -22,41 +23,36 @@ const headings: Readonly<Record<string, string>> = {
   [userSuite]: `Your tests (${userSuite})`,
 };
 
-export async function list(request: SessionRequest, output: Output): Promise<void> {
+export async function list(request: SessionRequest, frontend: Frontend): Promise<Listing> {
   const { patterns } = request;
   const choose = (userTests: readonly TestInfo[]) => {
     const all = [...catalogue, ...userTests];
     if (patterns.length === 0) return all;
     const { tests, warnings } = selectTests(patterns, all);
-    for (const warning of warnings) output.notify(`raft-stress: ${warning}`);
+    for (const warning of warnings) frontend.output.notify(`raft-stress: ${warning}`);
     return tests;
   };
-  const { tests, skipReasons } = await findSupportedTests(choose, request);
-  const lines = tableLines(tests);
-  const print = (includes: (test: TestInfo) => boolean) =>
-    lines.filter((_, row) => includes(tests[row]!)).forEach(output.print);
-  const isLabTest = ({ suite }: TestInfo) => suite === "raft";
-  print(isLabTest);
-  let isFirst = !tests.some(isLabTest);
+  const { tests, skipReasons } = await findSupportedTests(choose, request, frontend);
+  const rows = tableLines(tests);
+  const rowsOf = (includes: (test: TestInfo) => boolean) =>
+    rows.filter((_, row) => includes(tests[row]!));
+  const lines = rowsOf(({ suite }) => suite === "raft");
   for (const [name, heading] of Object.entries(headings)) {
-    const includes = ({ suite, edition = suite }: TestInfo) => edition === name;
-    if (!tests.some(includes)) continue;
-    output.print(isFirst ? heading : `\n${heading}`);
-    print(includes);
-    isFirst = false;
+    const section = rowsOf(({ suite, edition = suite }) => edition === name);
+    if (section.length > 0) lines.push(lines.length > 0 ? `\n${heading}` : heading, ...section);
   }
-  if (skipReasons.length > 0) output.print("");
-  for (const sentence of skipReasons) output.print(sentence);
+  return { lines: skipReasons.length > 0 ? [...lines, "", ...skipReasons] : lines };
 }
 
 /** Returns the tests that the Raft of --raft can run, and why it cannot run the others. */
 async function findSupportedTests(
   choose: (userTests: readonly TestInfo[]) => readonly TestInfo[],
   request: SessionRequest,
+  frontend: Frontend,
 ): Promise<SupportedTests> {
   const { options } = request;
   if ((options.raft ?? options.tests) === undefined) return { tests: choose([]), skipReasons: [] };
-  const opened = await openRequest(request);
+  const opened = await openRequest(request, frontend);
   const { executor } = await startPool(opened, implementationFiles(opened));
   try {
     return await supportedTests(executor, options, choose(await userTestsOf(options, executor)));

@@ -1,3 +1,4 @@
+import { patternFor } from "../../jobs/select.ts";
 import type { Subject } from "../../running/subject.ts";
 import { hashesOf, openBuiltIn } from "./built-in-suite.ts";
 import { bundle, implementationFiles } from "./implementation.ts";
@@ -7,6 +8,10 @@ import { suggest } from "./suggestion.ts";
 export const typeScriptSubject: Subject = {
   open: openBuiltIn,
   list: async (...listed) => (await import("./list.ts")).list(...listed),
+  patternOf: async (test) => patternFor(test, (await import("../../jobs/catalogue.ts")).catalogue),
+  locate: ({ options: { raft, kv, tests } }, { find }) => ({
+    settings: { raft: raft && find(raft), kv: kv && find(kv), tests: tests?.map((it) => find(it)) },
+  }),
   suggest,
   watchedFiles: async (request) =>
     (await import("./loading/watched-files.ts")).watchedFiles(request),

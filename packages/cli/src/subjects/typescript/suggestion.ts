@@ -1,6 +1,5 @@
 import { catalogue } from "../../jobs/catalogue.ts";
 import { type TestInfo, userSuite } from "../../jobs/select.ts";
-import { runCommand } from "../../options/invocation.ts";
 import type { FinishedCommand, Suggestion } from "../../running/subject.ts";
 
 /** Returns the pattern that selects the additional fault tests for a test's lab. */
@@ -33,7 +32,7 @@ export function suggest(session: FinishedCommand): Suggestion | undefined {
   const { iter, race } = options;
   const part = options.raft === undefined ? undefined : nextPart(tests, catalogue);
   if (part !== undefined)
-    return { why: "the remaining lab tests", command: runCommand([part], options) };
+    return { why: "the remaining lab tests", patterns: [part] };
   const faultPatterns = [...new Set(tests.map(faultTestPattern))].filter(
     (name) => name !== undefined,
   );
@@ -42,15 +41,8 @@ export function suggest(session: FinishedCommand): Suggestion | undefined {
   if (faultPatterns.some((part) => part.startsWith("2")) && faultPatterns.length > 1)
     return undefined;
   if (!areUserTests && !tests.some(({ isBeyond }) => isBeyond))
-    return {
-      why: "faults that the lab's tests never inject",
-      command: runCommand(faultPatterns, options),
-    };
+    return { why: "faults that the lab's tests never inject", patterns: faultPatterns };
   const { patterns } = request;
-  if (!race)
-    return {
-      why: "adversarial scheduling",
-      command: runCommand(patterns, { ...options, race: true }),
-    };
-  return { why: "more runs", command: runCommand(patterns, { ...options, iter: iter * 10 }) };
+  if (!race) return { why: "adversarial scheduling", patterns, changes: { race: true } };
+  return { why: "more runs", patterns, changes: { iter: iter * 10 } };
 }

@@ -1,7 +1,7 @@
 // The main thread's view of the tests from --tests. Their code runs only in the worker threads.
 
+import type { Settings } from "../../settings/settings.ts";
 import { type TestInfo, userSuite } from "../../jobs/select.ts";
-import type { Options } from "../../options/table.ts";
 import type { Executor } from "../../running/executor.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
@@ -9,7 +9,7 @@ import { implementationFiles, loadUserCode, startPool } from "./implementation.t
 
 /** Returns the tests of --tests. Throws UserError. */
 export async function userTestsOf(
-  options: Options,
+  options: Settings,
   executor: Executor | undefined,
 ): Promise<readonly TestInfo[]> {
   if (options.tests === undefined) return [];

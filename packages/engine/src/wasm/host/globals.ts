@@ -1,4 +1,5 @@
-import { type EnvVariables, encodeVariables } from "../../run/variables.ts";
+import type { EnvVariables } from "@raft-stress/system/variables";
+import { encodeVariables } from "../../run/variables.ts";
 import type { Timers, VirtualClock } from "./clock.ts";
 import { makeFs, userId, type WasmFiles } from "./files.ts";
 

@@ -1,8 +1,8 @@
+import type { EnvVariables } from "@raft-stress/system/variables";
 import { type Cipher, createCipheriv } from "node:crypto";
 import type { RunLayout } from "../../files/layout.ts";
 import type { SourcePaths } from "../../run/output.ts";
 import type { RunEnd } from "../../run/runner.ts";
-import type { EnvVariables } from "../../run/variables.ts";
 import { HostCalls, type RunObserver, StopRun } from "./calls.ts";
 import { VirtualClock } from "./clock.ts";
 import { fileTimeNs } from "./file-times.ts";

@@ -1,5 +1,5 @@
+import type { EnvVariables } from "@raft-stress/system/variables";
 import { compileFunction } from "node:vm";
-import type { EnvVariables } from "../../run/variables.ts";
 import { Timers } from "./clock.ts";
 import type { WasmFiles } from "./files.ts";
 import { makeGlobals, type SharedWorld } from "./globals.ts";

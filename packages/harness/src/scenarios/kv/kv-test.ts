@@ -1,4 +1,5 @@
-import type { ClusterSizes, LabTest, Part, ServiceUnderTest } from "../lab/lab-test.ts";
+import type { ClusterSizes } from "@raft-stress/results";
+import type { LabTest, Part, ServiceUnderTest } from "../lab/lab-test.ts";
 
 /**
  * `kv2024`: the service with Get, Put and Append, 2020 to 2024. `kv2025`: the service with

@@ -1,3 +1,5 @@
+import type { OptionalMethod } from "@raft-stress/results";
+import type { ClusterSizes } from "@raft-stress/results";
 import type { KvModule } from "@raft-stress/kv/api";
 import type { Raft } from "@raft-stress/raft/api";
 import {
@@ -20,15 +22,6 @@ import type { Lab } from "./lab.ts";
  */
 export type Part = RaftPart | "3A" | "3B" | "3X" | "4A" | "4B" | "4C" | "";
 type RaftPart = "2A" | "2B" | "2C" | "2D" | "2X" | "2P";
-
-/** The methods of Raft that only some tests need. */
-export const optionalMethods = [
-  "changeMembers",
-  "readIndex",
-  "transferLeadership",
-  "snapshot",
-] as const;
-export type OptionalMethod = (typeof optionalMethods)[number];
 
 /** Reports whether the tests can use an optional method. */
 export function isUsable(raft: Raft, name: OptionalMethod): boolean {
@@ -112,9 +105,6 @@ export function raftTest(
     },
   };
 }
-
-/** A test's cluster size, or an ascending list of sizes from which each run picks one. */
-export type ClusterSizes = number | readonly number[];
 
 /**
  * The number of servers in the run with this seed. Small clusters are more frequent: they are

@@ -1,3 +1,4 @@
+import type { Goal } from "@raft-stress/results";
 import { Buffer } from "node:buffer";
 import { sameCommand } from "@raft-stress/checks/invariants";
 import type { ExecutedStep, Step } from "@raft-stress/plans";
@@ -35,15 +36,6 @@ export interface LabCounts {
   readonly rpcs: number;
   readonly bytes: number;
   readonly commands: number;
-}
-
-/** Something that at least one run of a user's test is meant to reach, such as a `sometimes`. */
-export interface Goal {
-  /** Identifies the goal across all runs of its test. */
-  readonly key: string;
-  /** The message to show if no run reaches the goal. */
-  readonly text: string;
-  readonly isReached: boolean;
 }
 
 /** The result of `wait`. */

@@ -1,3 +1,4 @@
+import type { IterationResult } from "../../../../results/src/run/simulated-run.ts";
 import { beforeAll, describe, expect, it } from "vitest";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { makeRaft } from "../../../../raft/src/index.ts";
@@ -5,7 +6,6 @@ import {
   type CoverageCounter,
   coverageKeys,
 } from "../../../../results/src/failure/coverage-counters.ts";
-import type { IterationResult } from "../../../src/run-types.ts";
 import { beyondTests } from "../../../src/scenarios/beyond/index.ts";
 import { identity, run } from "../../support/runs.ts";
 

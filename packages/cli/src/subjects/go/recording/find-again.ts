@@ -1,11 +1,12 @@
 // Finds a failure again in the binary with code hooks, and saves that run beside the original log.
+import { headerFields } from "@raft-stress/results/stored";
+import { goType } from "../subject-type.ts";
 import { constants, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { formatSeed, isSameMessage, parseSeed, runSeed } from "@raft-stress/results";
 import { isAccessible } from "@raft-stress/system/files";
-import { replayCommandFor } from "../../../options/invocation.ts";
-import { formatLogHeader, isLog, parseLogHeader } from "../../../results/log-file.ts";
+import { formatLogHeader, isLog } from "../../../results/log-file.ts";
 import { LogStore } from "../../../results/log-store.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { OpenRequest } from "../../../running/request.ts";
@@ -22,7 +23,7 @@ export interface SoughtFailure extends Pick<RunResult, "job" | "variation"> {
   readonly log: string;
 }
 
-export type LoggedCommand = Pick<OpenRequest, "options" | "settings" | "request">;
+export type LoggedCommand = Pick<OpenRequest, "options" | "settings" | "request" | "commandLine">;
 
 interface OtherRun {
   readonly run: RunResult;
@@ -45,13 +46,13 @@ function isSameCause(sought: string, found: string): boolean {
 /** Returns the log of an earlier search, if the code and the simulation are still the same. */
 export function foundEarlier({ tests }: GoRuns, { log, job, cause }: SoughtFailure) {
   const path = join(dirname(log), `${nameBeside(log)}.log`);
-  const header = existsSync(path) ? parseLogHeader(readText(path, 1024 ** 2)) : undefined;
+  const header = existsSync(path) ? headerFields(readText(path, 1024 ** 2)) : undefined;
   const isCurrent =
-    header?.test === job.test &&
-    isSameCause(cause, header.cause ?? "none") &&
-    header.sourceHash === tests.sourceHash &&
-    header.simulation?.version === tests.simulation.version &&
-    header.simulation.go === tests.simulation.go;
+    header?.get("test") === job.test &&
+    isSameCause(cause, header.get("cause") ?? "none") &&
+    header.get("source hash") === tests.sourceHash &&
+    header.get("simulation") === tests.simulation.version &&
+    header.get("go") === tests.simulation.go;
   return isCurrent ? path : undefined;
 }
 
@@ -93,7 +94,7 @@ function saveBeside(
   judged: JudgedRun,
   runs: VirtualRuns,
   { origin }: GoRuns,
-  { settings, request }: LoggedCommand,
+  { settings, request, commandLine }: LoggedCommand,
 ): string | undefined {
   const logs = new LogStore(writableDirectory(dirname(original)));
   logs.isCreated = true;
@@ -104,8 +105,8 @@ function saveBeside(
   let path: string | undefined;
   runs.withFiles(judged, judged.result, (result) => {
     const { job, variation, files } = result;
-    const replay = replayCommandFor({ ...origin.options, ...variation })(job.test, job.seed);
-    const text = formatLogHeader(result, { ...request, settings }, origin, replay);
+    const replay = commandLine.repeat({ ...origin.options, ...variation })(job.test, job.seed);
+    const text = formatLogHeader(result, { ...request, settings, type: goType }, origin, replay);
     path = logs.save(name, { text, ...files });
   });
   return path;

@@ -1,6 +1,5 @@
 // Keeps what the replays of a slow run have shown, for later questions about its log.
-import { userVariables } from "@raft-stress/engine/run/variables";
-import { settingsOf } from "../../../options/scopes.ts";
+import { userVariables } from "@raft-stress/system/variables";
 import type { LogHeader } from "../../../results/log-file.ts";
 import { readKept, writeKept } from "../../../running/recording-cache.ts";
 import type { OpenRequest } from "../../../running/request.ts";
@@ -18,12 +17,12 @@ export class KeptReplays {
   #inputs: unknown;
   readonly #notify: (line: string) => void;
 
-  constructor(header: LogHeader, { tests, runner }: GoRuns, { options, output }: OpenRequest) {
-    this.#notify = output.notify;
+  constructor(header: LogHeader, { tests, runner }: GoRuns, opened: OpenRequest) {
+    this.#notify = opened.output.notify;
     // A slow lab is recorded whole instead.
     if (tests.isLab || (header.realMs ?? 0) < minRunMs) return;
-    const { codeHash } = tests;
-    this.#inputs = [header, codeHash, runner.fileVersions, settingsOf(options), userVariables()];
+    const settings = opened.commandLine.recorded(opened.options);
+    this.#inputs = [header, tests.codeHash, runner.fileVersions, settings, userVariables()];
   }
 
   /** Returns a function that executes each job only once. Its runs lack their output and files. */

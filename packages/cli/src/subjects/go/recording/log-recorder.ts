@@ -1,9 +1,8 @@
 // Records the run of a log, for `logs`.
 
+import { userVariables } from "@raft-stress/system/variables";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { userVariables } from "@raft-stress/engine/run/variables";
-import { settingsOf } from "../../../options/scopes.ts";
 import type { LogHeader } from "../../../results/log-file.ts";
 import type { OpenRequest } from "../../../running/request.ts";
 import type { Recorder } from "../../../running/subject.ts";
@@ -58,7 +57,7 @@ export function recorder(
     inputs() {
       const code = existsSync(go) && hashesOf(".", sourcesOfModule(resolve(go)));
       // All environment variables are inputs, because any of them may turn on a run's logging.
-      return [code, settingsOf(opened.options), userVariables()];
+      return [code, opened.commandLine.recorded(opened.options), userVariables()];
     },
     // Outside a lab, the number of events does not limit how much is written. Of a hang, most
     // questions need only the beginning.

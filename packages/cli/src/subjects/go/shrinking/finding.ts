@@ -1,11 +1,7 @@
 // The possible results of the experiments on a Go test's failure, and the sentence for each.
 
-import {
-  formatTimeOfDay,
-  type Line,
-  type StartWindow,
-  type Variation,
-} from "@raft-stress/engine/run/variation";
+import type { Line } from "@raft-stress/results/variation";
+import { formatTimeOfDay, type StartWindow, type Variation } from "@raft-stress/engine/run/variation";
 import { isUsersLine } from "@raft-stress/go/diagnose";
 import type { Proof } from "@raft-stress/results";
 import { pluralise } from "@raft-stress/results";

@@ -1,5 +1,6 @@
 // Chooses the experiments for one failure, and their order.
-import { sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
+import type { TestOrder } from "@raft-stress/results/variation";
+import { sharingTests } from "@raft-stress/engine/arguments";
 import type { FailedRun } from "../../../results/tally.ts";
 import type { ProvenLines, ReduceRequest } from "../../../running/reduction.ts";
 import { isHang } from "../hangs.ts";

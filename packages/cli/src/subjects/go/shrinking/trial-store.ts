@@ -1,7 +1,7 @@
 // Saves the trials of an unfinished search in a file next to the log. A search is fully determined
 // by its trials, so a later search can load them and catch up without executing any runs.
+import { variableHashesOf } from "@raft-stress/system/variables";
 import { existsSync } from "node:fs";
-import { variableHashesOf } from "@raft-stress/engine/run/variables";
 import {
   fileBeside,
   readSearchFile,

@@ -1,6 +1,6 @@
-import type { TestOrder } from "@raft-stress/engine/arguments";
+import type { TestOrder } from "@raft-stress/results/variation";
 import type { Variation } from "@raft-stress/go";
-import type { Options } from "../../../options/table.ts";
+import type { Settings } from "../../../settings/settings.ts";
 import type { OpenRequest, Session } from "../../../running/request.ts";
 import { UserError } from "../../../terminal/exit-codes.ts";
 
@@ -34,7 +34,7 @@ export function sharingCandidates(
 
 /** Throws UserError, because a test that has been renamed would silently be left out. */
 export function checkOrderOptions(
-  { testOrder, shuffle }: Options,
+  { testOrder, shuffle }: Settings,
   declared: readonly string[],
   isLab: boolean,
   warn: OpenRequest["warn"],

@@ -1,10 +1,10 @@
 // Lets Go tests in real time share a process. Their binary is not patched, so they run in the order
 // of the sources, or in the one that -test.shuffle chooses.
+import type { TestOrder } from "@raft-stress/results/variation";
 import { cpSync, writeFileSync } from "node:fs";
-import { hasTestMain, sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
+import { hasTestMain, sharingTests } from "@raft-stress/engine/arguments";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
-import { replayCommandFor } from "../../../options/invocation.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import { withoutSecrets } from "../../../results/without-secrets.ts";
 import type { Batch, BatchEnd, Executor, OnResults } from "../../../running/executor.ts";
@@ -41,7 +41,7 @@ export function withRealTimeOrders(alone: Backend, options: RealTimeOrdersOption
     orderOf: (job) => executor.orderOf(job),
     replayCommand(test, seed, log) {
       const order = executor.orderOf({ test, seed }) ?? unsharedOptions(settings);
-      return replayCommandFor({ ...settings, ...order })(test, seed, log);
+      return options.session.commandLine.repeat({ ...settings, ...order })(test, seed, log);
     },
   };
 }

@@ -1,9 +1,10 @@
 // Decides which runs of a package's plain tests share a process. The jobs of its tests that have
 // the same iteration form a round.
-import { selectsSubtests, type TestOrder } from "@raft-stress/engine/arguments";
+import { iterationsOf } from "../../../running/goal.ts";
+import { selectsSubtests } from "@raft-stress/results/variation";
+import type { TestOrder } from "@raft-stress/results/variation";
 import { formatSeed, type Job, parseSeed, runSeed } from "@raft-stress/results";
-import type { Options } from "../../../options/table.ts";
-import { goalOf } from "../../../running/goal.ts";
+import type { Settings } from "../../../settings/settings.ts";
 import type { Session } from "../../../running/request.ts";
 import {
   outcomesOf,
@@ -30,7 +31,7 @@ const sharedRoundInterval = 4;
 const maxKeptOutcomes = 100_000;
 
 /** Reports whether a test that has passed in a shared process must also run alone. */
-export function needsOwnRuns({ archive, testArgs }: Options): boolean {
+export function needsOwnRuns({ archive, testArgs }: Settings): boolean {
   // Only of a single test does Go say that none of its subtests is selected.
   return archive || selectsSubtests(testArgs);
 }
@@ -112,7 +113,7 @@ export class Rounds<Process extends SharedProcess> {
     let iteration = job.iteration;
     while (this.#rounds.has(iteration)) iteration += this.#interval;
     const isCertain = options.for === undefined && options.shard === undefined && !options.bail;
-    if (isCertain && iteration < goalOf(options).iterations && this.#isDue(iteration))
+    if (isCertain && iteration < iterationsOf(options) && this.#isDue(iteration))
       await this.#start({ ...job, iteration }, {}, signal);
   }
 

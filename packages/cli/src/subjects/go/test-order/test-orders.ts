@@ -1,5 +1,6 @@
 // Decides which other tests share the process of a plain test's simulated run.
-import { sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
+import type { TestOrder } from "@raft-stress/results/variation";
+import { sharingTests } from "@raft-stress/engine/arguments";
 import type { GoRun } from "@raft-stress/go";
 import { describeProgress, describeStopPosition, SharedOutput } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/results";

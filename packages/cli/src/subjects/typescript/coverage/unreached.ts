@@ -1,8 +1,8 @@
+import { builtFile } from "../../../installation.ts";
 import { readFileSync } from "node:fs";
 import { SourceMap } from "node:module";
 import { fileURLToPath } from "node:url";
 import { type AnyNode, getLineInfo, type Identifier, parse } from "acorn";
-import { builtFile } from "../../../bundles.ts";
 import type { UnreachedCode } from "../../../results/unreached-code.ts";
 import type { BundledRaft } from "../loading/load.ts";
 import { scriptPrefix } from "../loading/load.ts";

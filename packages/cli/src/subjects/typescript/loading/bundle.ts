@@ -1,9 +1,9 @@
+import { builtFile } from "../../../installation.ts";
 import { basename, dirname, extname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isLibrary, shownPath } from "@raft-stress/results";
 import { isBelow } from "@raft-stress/system/paths";
 import type { BuildFailure, BuildOptions, Message, Metafile, Plugin } from "esbuild";
-import { builtFile } from "../../../bundles.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import { addonLoaders } from "./addons.ts";
 import { withClassNames } from "./class-names.ts";

@@ -1,4 +1,5 @@
-import { type ClockKind, declaredTests, type TestFile, type UserTest } from "@raft-stress/harness";
+import type { ClockKind } from "@raft-stress/results";
+import { declaredTests, type TestFile, type UserTest } from "@raft-stress/harness";
 import { NotLoaded } from "./exported.ts";
 import { type BundledRaft, checkEvaluation, loadModule } from "./load.ts";
 

@@ -1,15 +1,8 @@
+import type { ClockKind } from "@raft-stress/results";
+import type { OptionalMethod } from "@raft-stress/results";
 import { isBuiltin } from "node:module";
 import { Script } from "node:vm";
-import {
-  type Ambient,
-  addProjectOf,
-  type ClockKind,
-  installAmbient,
-  installForRealClock,
-  missingModule,
-  type OptionalMethod,
-  probe,
-} from "@raft-stress/harness";
+import { type Ambient, addProjectOf, installAmbient, installForRealClock, missingModule, probe } from "@raft-stress/harness";
 import type { KvModule } from "@raft-stress/kv/api";
 import type { MakeRaft, Raft } from "@raft-stress/raft/api";
 import { registerSourceMap } from "@raft-stress/results";

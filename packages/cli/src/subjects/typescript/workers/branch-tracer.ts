@@ -1,6 +1,7 @@
 // Executes runs that note the first time they take each branch of the user's code.
+import type { IterationResult } from "@raft-stress/results";
 import { runInThisContext } from "node:vm";
-import type { IterationResult, RunSettings } from "@raft-stress/harness";
+import type { RunSettings } from "@raft-stress/harness";
 import type { BranchTrace, BranchVisit, Job } from "@raft-stress/results";
 import type { RunResult } from "../../../results/run-result.ts";
 import { BranchHooks, type BranchSite, branchHookName } from "../loading/branch-hooks.ts";

@@ -1,7 +1,8 @@
+import type { ClockKind } from "@raft-stress/results";
+import { builtFile } from "../../../installation.ts";
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
-import type { ClockKind } from "@raft-stress/harness";
 import { processStat } from "@raft-stress/system/processes";
 import type {
   Batch,
@@ -25,7 +26,7 @@ interface ActiveBatch {
 /** How often to check whether the child process has been suspended, in real milliseconds. */
 const checkEveryMs = 1000;
 
-const childFile = fileURLToPath(new URL("../../../child.mjs", import.meta.url));
+const childFile = fileURLToPath(builtFile("cli", "child.mjs"));
 
 /** A run must not depend on the machine's time zone or locale. */
 export const fixedEnvironment = { TZ: "UTC", LC_ALL: "en_US.UTF-8" };

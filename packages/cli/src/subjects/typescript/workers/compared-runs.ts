@@ -1,4 +1,5 @@
 // Compares the replicas of a user's service, in runs of a copy of its code that has hooks.
+import type { IterationResult } from "@raft-stress/results";
 import { runInThisContext } from "node:vm";
 import { explanationLines } from "@raft-stress/checks/explain";
 import {
@@ -8,7 +9,7 @@ import {
   withFieldFailures,
   withReplicaEvidence,
 } from "@raft-stress/checks/replicas";
-import { type IterationResult, type RunSettings, ServiceReader } from "@raft-stress/harness";
+import { type RunSettings, ServiceReader } from "@raft-stress/harness";
 import { type Failure, findingOf, type Job } from "@raft-stress/results";
 import { replicaFacts } from "../../../results/replica-facts.ts";
 import type { RunResult } from "../../../results/run-result.ts";

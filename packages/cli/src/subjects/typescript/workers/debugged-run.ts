@@ -1,3 +1,4 @@
+import { builtFile } from "../../../installation.ts";
 import { fork } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -9,7 +10,7 @@ import { fixedEnvironment } from "./child-pool.ts";
 import type { DebugMessage, DebugRequest } from "./debugged.ts";
 import { directoriesOf, type WorkerSetup } from "./task.ts";
 
-const debuggedFile = fileURLToPath(new URL("../../../debugged.mjs", import.meta.url));
+const debuggedFile = fileURLToPath(builtFile("cli", "debugged.mjs"));
 
 export interface DebuggedRun {
   readonly setup: WorkerSetup;

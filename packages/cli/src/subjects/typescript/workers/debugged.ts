@@ -1,7 +1,8 @@
 // The main module of a process in which one run waits for a debugger or is recorded. The run is in
 // the main thread, because `node inspect` cannot debug worker threads.
+import type { IterationResult } from "@raft-stress/results";
 import { type Debugger, open, Session, url, waitForDebugger } from "node:inspector";
-import type { IterationResult, RunSettings } from "@raft-stress/harness";
+import type { RunSettings } from "@raft-stress/harness";
 import type { Job } from "@raft-stress/results";
 import type { Scope, Timeline } from "@raft-stress/timeline";
 import { checkService, isNotLoaded, loadRecording, loadSubject } from "./subject.ts";

@@ -1,3 +1,4 @@
+import { builtFile } from "../../../installation.ts";
 import { availableParallelism } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -269,7 +270,7 @@ export class Pool implements Executor {
   }
 }
 
-const workerFile = fileURLToPath(new URL("../../../worker.cjs", import.meta.url));
+const workerFile = fileURLToPath(builtFile("cli", "worker.cjs"));
 
 /** Threads beyond `min` start when a task has to wait. */
 function startThreads(

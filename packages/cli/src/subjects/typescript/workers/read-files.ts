@@ -1,7 +1,7 @@
+import type { Engine } from "./engine.ts";
 import { relative } from "node:path";
 import { hexHash } from "@raft-stress/system/hash";
 import { withSlashes } from "@raft-stress/system/paths";
-import type { Engine } from "../../../bundles.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import { readFilesRoot } from "../../../results/tested-files.ts";
 

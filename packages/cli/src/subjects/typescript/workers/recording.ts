@@ -1,14 +1,9 @@
 // Prepares the recording of a timeline. This is a bundle of its own, because it contains a parser
 // that passing runs do not need.
+import type { IterationResult } from "@raft-stress/results";
 import { runInThisContext } from "node:vm";
 import type { OpenAwait, SourceLine } from "@raft-stress/checks/explain";
-import {
-  type IterationResult,
-  type RunSettings,
-  type StepSite,
-  TimelineRecorder,
-  type WriteSite,
-} from "@raft-stress/harness";
+import { type RunSettings, type StepSite, TimelineRecorder, type WriteSite } from "@raft-stress/harness";
 import type { Failure, Job } from "@raft-stress/results";
 import { type Scope, type Timeline, windowAt } from "@raft-stress/timeline";
 import type { TraceLevel } from "@raft-stress/timeline/trace";

@@ -1,9 +1,12 @@
+import type { IterationResult } from "@raft-stress/results";
+import { fileURLToPath } from "node:url";
+import { builtFile } from "../../../installation.ts";
+import { loadEngine } from "./engine.ts";
 import { createRequire } from "node:module";
-import type { IterationResult, RunSettings } from "@raft-stress/harness";
+import type { RunSettings } from "@raft-stress/harness";
 import type { Job } from "@raft-stress/results";
 import type { RunEvidence } from "@raft-stress/results/facts";
 import type { Scope } from "@raft-stress/timeline";
-import { loadEngine } from "../../../bundles.ts";
 import { describeUserTest } from "../../../jobs/describe-tests.ts";
 import type { TestInfo } from "../../../jobs/select.ts";
 import { uncomparedFacts } from "../../../results/replica-facts.ts";
@@ -138,7 +141,7 @@ function withCode(result: IterationResult): IterationResult {
 
 /** Loads the bundle that records timelines. */
 export function loadRecording(): typeof import("./recording.ts") {
-  return createRequire(import.meta.url)("../../../recording.cjs");
+  return createRequire(import.meta.url)(fileURLToPath(builtFile("cli", "recording.cjs")));
 }
 
 /** Throws ServiceNotLoaded if a test needs a function that the service does not export. */

@@ -1,6 +1,6 @@
+import type { ClockKind } from "@raft-stress/results";
 import { availableParallelism } from "node:os";
 import { setFlagsFromString } from "node:v8";
-import type { ClockKind } from "@raft-stress/harness";
 import { type BatchSize, oneRun } from "../../../running/executor.ts";
 import type { WorkerSetup } from "./task.ts";
 

@@ -1,6 +1,6 @@
 // The runs are made up, so that their true rates are known.
+import { formatSlowLines } from "../../../../../results/src/variation/slow-lines.ts";
 import { createHash } from "node:crypto";
-import { formatSlowLines } from "@raft-stress/engine/run/variation";
 import { expect, it } from "vitest";
 import { Budget } from "../../../../src/running/budget.ts";
 import { Arm, failsMoreOften } from "../../../../src/subjects/go/shrinking/arms.ts";

@@ -1,6 +1,6 @@
+import type { IterationResult } from "../../../../../results/src/run/simulated-run.ts";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { IterationResult } from "@raft-stress/harness";
 import { describe, expect, it } from "vitest";
 import { bundleRaft } from "../../../../src/subjects/typescript/loading/bundle.ts";
 import { logsIn, runLines, start } from "../../../support/command.ts";

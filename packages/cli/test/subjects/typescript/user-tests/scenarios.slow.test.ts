@@ -1,7 +1,7 @@
 // The API of raft-stress/test does what it says, on Rafts with RPCs and with one-way messages.
+import type { IterationResult } from "../../../../../results/src/run/simulated-run.ts";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { IterationResult } from "@raft-stress/harness";
 import { describe, expect, it } from "vitest";
 import { builtIn, memberMutants, writeRaft } from "../../../../../../mutants/index.mjs";
 import { scaled } from "../../../../../../scripts/test-parameters.mjs";

@@ -1,6 +1,8 @@
 // Finds the callers of slow lines, which are often only a `Lock()` in a helper or in a library.
 
-import { formatSlowLines, isLine, type Line } from "@raft-stress/engine/run/variation";
+import { formatSlowLines } from "@raft-stress/results/variation";
+import { isLine } from "@raft-stress/results/variation";
+import type { Line } from "@raft-stress/results/variation";
 import { isUsersLine } from "@raft-stress/go/diagnose";
 import type { SlowLinesFinding } from "../finding.ts";
 import { neededSwitches } from "./switches.ts";

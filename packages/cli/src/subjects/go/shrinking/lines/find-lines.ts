@@ -1,11 +1,8 @@
 // Determines by experiment how the failure of a Go test depends on the goroutine schedule.
 
-import {
-  formatSlowLines,
-  formatTimeOfDay,
-  type Line,
-  type Variation,
-} from "@raft-stress/engine/run/variation";
+import { formatSlowLines } from "@raft-stress/results/variation";
+import type { Line } from "@raft-stress/results/variation";
+import { formatTimeOfDay, type Variation } from "@raft-stress/engine/run/variation";
 import { isTesterFile, type Switches } from "@raft-stress/go";
 import type { ProvenLines } from "../../../../running/reduction.ts";
 import { Arm, failsMoreOften, reallyPasses } from "../arms.ts";

@@ -1,5 +1,6 @@
 // Searches for the fewest lines at which goroutines must be delayed for most runs to fail.
-import type { SwitchedLine, Switches } from "@raft-stress/go";
+import type { SwitchedLine } from "@raft-stress/results/variation";
+import type { Switches } from "@raft-stress/go";
 import { linesOfOtherRuns, neededLines } from "./switches.ts";
 import { goodScore, type LineCandidate, type SearchContext, tune } from "./tuning.ts";
 

@@ -1,6 +1,7 @@
 // Finds the switches (preemptions) that one failed run needs.
 
-import { isLine, type Variation } from "@raft-stress/engine/run/variation";
+import { isLine } from "@raft-stress/results/variation";
+import type { Variation } from "@raft-stress/engine/run/variation";
 import type { Switches } from "@raft-stress/go";
 import { leaveOut } from "../../../../running/leave-out.ts";
 import type { FailingRun, Trials } from "../trials.ts";

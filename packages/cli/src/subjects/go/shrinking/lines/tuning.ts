@@ -1,13 +1,11 @@
 // Finds how long goroutines must be delayed at some lines, and at which visits, for most runs to
 // fail.
 
-import {
-  formatSlowLines,
-  type Line,
-  type SlowLine,
-  type Variation,
-} from "@raft-stress/engine/run/variation";
-import type { SwitchedLine } from "@raft-stress/go";
+import type { SwitchedLine } from "@raft-stress/results/variation";
+import { formatSlowLines } from "@raft-stress/results/variation";
+import type { Line } from "@raft-stress/results/variation";
+import type { SlowLine } from "@raft-stress/results/variation";
+import type { Variation } from "@raft-stress/engine/run/variation";
 import type { FailingRun, Trials } from "../trials.ts";
 
 /** A slow line, with the switch of the failed run that suggested it. */

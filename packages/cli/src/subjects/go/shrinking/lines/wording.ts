@@ -1,6 +1,7 @@
 // Describes the lines at which goroutines are delayed.
 
-import type { Line, SlowLine } from "@raft-stress/engine/run/variation";
+import type { Line } from "@raft-stress/results/variation";
+import type { SlowLine } from "@raft-stress/results/variation";
 import { isUsersLine, qualifiedLineOf } from "@raft-stress/go/diagnose";
 import { type Proof, shownPath } from "@raft-stress/results";
 import { readLines } from "@raft-stress/system/files";

@@ -103,3 +103,16 @@ export function encodeLines(lines: readonly SlowLine[]): string {
   });
   return entries.join("");
 }
+
+/** A line at which goroutines were preempted, with details of the last preemption there. */
+export interface SwitchedLine extends Line {
+  readonly lastSwitch: number;
+  /** Which execution of the line was preempted last. */
+  readonly visit: number;
+  /** The delay of that switch, and of the longest one; 0 for a switch that takes no time. */
+  readonly delayMs: number;
+  readonly longestMs: number;
+  readonly isLock: boolean;
+  /** Whether it ran under `testing/synctest`, where no time can be added. */
+  readonly isInBubble: boolean;
+}

@@ -1,0 +1,29 @@
+// Writes report.html for a command that has executed runs.
+import type { Command } from "../running/command.ts";
+import { hasFailed } from "../results/tally.ts";
+import type { Session } from "../running/request.ts";
+import { subjectTypeOf } from "../subjects/choose.ts";
+import type { ClosingOptions } from "../reports/closing-options.ts";
+import type { Report } from "@raft-stress/report";
+
+export function pageWriter({ session, tally, logs }: Command): PageWriter {
+  return async (report, ending) => {
+    if (!hasFailed(tally) || !session.options.report || !logs.isCreated) return undefined;
+    const { writeReportFile } = await import("../reports/html.ts");
+    const history = await failureRates(session);
+    return writeReportFile({ session, tally, report, ending, history }, logs.directory);
+  };
+}
+
+/** Reads the failure rates over commits from --history, for the tests that have failed. */
+async function failureRates({ options, testedAs }: Session) {
+  if (options.history === undefined) return undefined;
+  const { isComparable, raceOf, readHistory } = await import("../results/history/file.ts");
+  const { hasEverFailed, ratesOf } = await import("../results/history/rates.ts");
+  const tested = { subject: testedAs, race: raceOf(options, subjectTypeOf(options)) };
+  const [series] = ratesOf(readHistory(options.history).filter((it) => isComparable(it, tested)));
+  return series?.tests.filter(hasEverFailed);
+}
+
+/** Returns the path of the page, if there is one. */
+export type PageWriter = (report: Report, ending: ClosingOptions) => Promise<string | undefined>;

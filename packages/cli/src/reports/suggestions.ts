@@ -1,0 +1,33 @@
+// The commands that a passing command suggests.
+
+import type { Subject } from "../running/subject.ts";
+import type { FinishedCommand } from "../running/subject.ts";
+import type { Tally } from "../results/tally.ts";
+import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
+import type { Suggestion } from "../running/subject.ts";
+import type { Options } from "../options/table.ts";
+import { runCommand } from "../options/invocation.ts";
+
+export function suggestNextCommand({ suggest }: Subject, session: FinishedCommand, tally: Tally) {
+  const { iter, clock, loop, seed, shard } = session.options;
+  const isReplay = seed !== undefined && iter === 1;
+  const fallbacks = lostCheckCounts(tally)?.["the virtual clock"];
+  const isRealTime = clock === "real" || fallbacks === tally.passed + tally.failed;
+  return isRealTime || loop || shard || isReplay ? undefined : withCommand(suggest?.(session, tally), session.options);
+}
+
+export interface SuggestedCommand {
+  readonly why: string;
+  readonly command: string;
+  readonly also?: SuggestedCommand | undefined;
+}
+
+export function withCommand(
+  suggestion: Suggestion | undefined,
+  options: Options,
+): SuggestedCommand | undefined {
+  if (suggestion === undefined) return undefined;
+  const { why, patterns, changes, also } = suggestion;
+  const command = runCommand(patterns, { ...options, ...changes });
+  return { why, command, also: withCommand(also, options) };
+}

@@ -1,0 +1,3 @@
+export * from "./slow-lines.ts";
+export * from "./test-args.ts";
+export * from "./variation.ts";
