@@ -1,6 +1,13 @@
 import type { Language } from "@raft-stress/plans";
 import { faultLines, parseSteps, planLines } from "@raft-stress/plans";
-import { formatSeconds, type Verdict } from "@raft-stress/results";
+import {
+  formatSeconds,
+  isViolation,
+  type Verdict,
+  withContext,
+  withDescription,
+  withNotes,
+} from "@raft-stress/results";
 import type { PlanRun } from "./plan-reports.ts";
 
 /** Adds the steps that a run executed to its failure. The outcome stays the same. */
@@ -15,29 +22,23 @@ export function withPlan(
   const lines = planLines(language, plan, run.steps);
   const executedCount = (run.steps.at(-1)?.position ?? Infinity) + 1;
   const stepNotes = language.notes?.(parseSteps(language, plan).slice(0, executedCount)) ?? [];
-  const notes = [...(failure.notes ?? []), ...run.notes, ...stepNotes];
   // The last line before a log.Fatal is treated as its message, but the lab may log to a file.
   const withoutOurLine = (text: string) => text.replace(/^=== PLAN .*? in /, "log.Fatal in ");
   // The test's own failure must have the same identity with and without a violation in the state.
-  const own = failure.kind === "violation" ? failure.further : undefined;
+  const own = isViolation(failure) ? failure.further : undefined;
   const further = own?.map(
     (each) => withPlan(language, { ...verdict, failure: each }, plan, run).failure!,
   );
-  return {
-    ...verdict,
-    failure: {
-      ...failure,
-      ...(failure.id?.message?.startsWith("=== PLAN ") && {
-        id: { ...failure.id, message: undefined },
-      }),
-      reason: withoutOurLine(failure.reason),
-      cause: withoutOurLine(failure.cause),
-      // Locations in raft-stress's own code are of no use to the user.
-      sites: failure.sites?.filter(({ place }) => !place.includes("zz_raft_stress")) ?? [],
-      plan: run.check ? [...lines, `${formatSeconds(run.check.atMs)}  ${run.check.text}`] : lines,
-      planFaults: faultLines(language, plan, run.steps),
-      ...(notes.length > 0 && { notes }),
-      ...(further && { further }),
-    },
-  };
+  const { id } = failure;
+  const described = withDescription(withNotes(failure, [...run.notes, ...stepNotes]), {
+    id: id?.message?.startsWith("=== PLAN ") ? { ...id, message: undefined } : id,
+    reason: withoutOurLine(failure.reason),
+    cause: withoutOurLine(failure.cause),
+    // Locations in raft-stress's own code are of no use to the user.
+    sites: failure.sites?.filter(({ place }) => !place.includes("zz_raft_stress")) ?? [],
+    further,
+  });
+  const ofCheck = run.check ? [`${formatSeconds(run.check.atMs)}  ${run.check.text}`] : [];
+  const executed = { lines: [...lines, ...ofCheck], faults: faultLines(language, plan, run.steps) };
+  return { ...verdict, failure: withContext(described, { plan: executed }) };
 }

@@ -1,5 +1,6 @@
 // A plain test may need more than the simulation has: a service of the real machine, more memory or
 // a deeper stack. That is known only after a run, and the test then runs in real time.
+import { isViolation } from "@raft-stress/results";
 import type { GoRun } from "./go-run.ts";
 import { LocalServices } from "./local-services.ts";
 
@@ -31,7 +32,7 @@ export class SimulationLimits {
     const { stopped, verdict } = run;
     if (stopped === "closed" || stopped === "unsimulated" || stopped === "unreadable") return;
     // These are bugs whatever the run has lacked.
-    if (verdict.failure?.kind === "race" || verdict.failure?.kind === "violation") return;
+    if (verdict.failure?.kind === "race" || isViolation(verdict.failure)) return;
     const service = await this.whyServiceIsNeeded(run);
     const resource = this.#exhaustedBy(run);
     if (service !== undefined || resource === undefined) return service;

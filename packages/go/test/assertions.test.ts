@@ -1,5 +1,7 @@
 // Finds assertions of the Antithesis SDK in sources, and judges their reports.
+
 import { expect, it } from "vitest";
+import { failureWith } from "../../results/test/flat-failure.ts";
 import { assertionsIn } from "../src/assertions/catalogue.ts";
 import { AssertionReports, withAssertions } from "../src/assertions/reports.ts";
 import { sdkPackage } from "../src/assertions/sdk.ts";
@@ -49,7 +51,7 @@ it("each failed assertion, and the run's own failure, is a cause of its own", ()
     ["Unreachable", false, "b"],
     ["Always", false, "a"],
   ).failures();
-  const own = { cause: "panic", reason: "panic" };
+  const own = failureWith({ cause: "panic" });
   const { outcome, failure } = withAssertions({ outcome: "crash", failure: own }, failed);
   expect([outcome, failure!.cause, ...failure!.further!.map(({ cause }) => cause)]).toEqual([
     "crash",
@@ -60,7 +62,11 @@ it("each failed assertion, and the run's own failure, is a cause of its own", ()
 });
 
 it("a violation in the state does not hide a failed assertion", () => {
-  const violation = { kind: "violation", cause: "Log Matching is violated" };
+  const violation = failureWith({
+    kind: "violation",
+    cause: "Log Matching is violated",
+    evidence: [],
+  });
   const finish = () => ({
     verdict: { outcome: "fail", failure: violation },
     stateCheck: { type: "checked", violation },

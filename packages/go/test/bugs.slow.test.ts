@@ -4,7 +4,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { explain } from "@raft-stress/checks/explain";
-import { withViolationFinding } from "@raft-stress/checks/invariants";
+import { violatedInvariant } from "@raft-stress/checks/invariants";
+import { failureAt, type ViolatedInvariant } from "@raft-stress/results";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { TraceHistory } from "../../checks/src/explain/history.ts";
@@ -97,12 +98,10 @@ describe.runIf(has("go"))("a Go lab with a mistake", () => {
       const { violation, entries } = await runner.run(job);
       if (violation === undefined) continue;
       const { event, atMs } = entries!.at(-1)!;
-      const failure = {
-        ...withViolationFinding(violation),
-        reason: violation.sentence,
-        event,
-        atMs,
-      };
+      const failure = failureAt<ViolatedInvariant>(
+        violatedInvariant(violation, violation.sentence, "go"),
+        { event, atMs, server: violation.server },
+      );
       expect(explain(failure, entries!)?.facts).toContainEqual(
         expect.stringMatching(/^S\d received S\d's vote of term \d+$/),
       );

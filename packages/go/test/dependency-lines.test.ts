@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { flat } from "../../results/test/flat-failure.ts";
 import {
   anyCause,
   injectedStall,
@@ -56,14 +57,14 @@ function panicIn(file: string) {
 
 it("shows the module of a panic in a dependency, and keeps its identity", () => {
   const [foreign, own] = [panicIn(cached), panicIn("/app/raft.go")];
-  expect(foreign).toMatchObject({
+  expect(flat(foreign)).toMatchObject({
     headline: own.reason.replace("raft.go:123", "hashicorp/raft@v1.7.1/raft.go:123"),
     dependencyLines: ["raft.go:123"],
     id: own.id,
     cause: own.cause,
   });
   expect(own.reason).toContain("panic: no log in raft.(*Raft).run (raft.go:123)");
-  expect(own.dependencyLines).toBeUndefined();
+  expect(own.findings.dependencyLines).toBeUndefined();
 });
 
 const stack =

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { failureWith } from "../../results/test/flat-failure.ts";
 import { formationOf, withFormationNotes } from "../src/servers/formation.ts";
 import { LibraryReports } from "../src/servers/libraries/reports.ts";
 import { ClusterRecorder, type ClusterReport } from "../src/servers/record.ts";
@@ -55,7 +56,7 @@ it("an early exit is mentioned only if the cluster does not form", () => {
       ...end,
     ]);
     const formation = formationOf(record, new LibraryReports(), false);
-    return withFormationNotes({ cause: "", reason: "" }, record, formation).notes;
+    return withFormationNotes(failureWith({}), record, formation).notes;
   };
   expect(notesAfter(["cluster", "failure", "start", -1, []])).toEqual([
     'S1 exited at 0.200 s, before the cluster had formed, after it had printed "cannot join"; ' +

@@ -1,6 +1,8 @@
 // What the host infers from a lab's reports: the events of part X, and the race in the tester.
+
 import type { RequiredEvent } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
+import { failureWith, flat } from "../../results/test/flat-failure.ts";
 import { PlanEvents } from "../src/lab/plans/events.ts";
 import { RaftReports } from "../src/lab/raft-reports.ts";
 
@@ -67,10 +69,9 @@ describe("apply out of order at index 3", () => {
   const cause = "server # apply out of order #";
   const failure = { kind: "failed", cause, id: { message: cause } } as const;
   const diagnose = (script: string, server = 0) =>
-    play(script).testerDeliveries.diagnose({
-      ...failure,
-      reason: `server ${server} apply out of order 3`,
-    });
+    play(script).testerDeliveries.diagnose(
+      failureWith({ ...failure, reason: `server ${server} apply out of order 3` }),
+    );
 
   it.each([
     ["the killed instance delivers it", "1 2 restart old:3", "killed"],
@@ -78,7 +79,7 @@ describe("apply out of order at index 3", () => {
     ["it follows the killed instance's snapshot", "s2 restart old:3 old:4", "killed"],
     ["the tester has not yet registered the successor", "1 kill boot 1 2 up 3", "restarted"],
   ])("is the tester's race if %s", (_, script, instance) => {
-    const { knownBug, id, formerly } = diagnose(script);
+    const { knownBug, id, formerly } = flat(diagnose(script));
     expect([knownBug?.name, id?.check]).toEqual(["tester-restart-race", `${instance}-instance`]);
     expect(formerly).toMatchObject([{ cause, id: failure.id }]);
   });
@@ -95,10 +96,10 @@ describe("apply out of order at index 3", () => {
     ["restarts only after the failure", "1 2 3 failed restart 1"],
   ])("is not the race if the server %s", (_, script) => {
     expect(diagnose(script)).toMatchObject({ ...failure, id: { message: cause } });
-    expect(diagnose(script).knownBug).toBeUndefined();
+    expect(diagnose(script).findings.knownBug).toBeUndefined();
   });
 
   it("is not the race if another server has restarted", () => {
-    expect(diagnose("1 2 restart old:3", 1).knownBug).toBeUndefined();
+    expect(diagnose("1 2 restart old:3", 1).findings.knownBug).toBeUndefined();
   });
 });

@@ -1,8 +1,8 @@
 // The invariants of real servers, on made-up reports of the hooks in Raft libraries.
 
-import { findingOf } from "@raft-stress/results";
+import { invariantOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
-import { byKind } from "../../results/test/findings.ts";
+import { flat } from "../../results/test/flat-failure.ts";
 import { faultCounts } from "../src/servers/coverage.ts";
 import { EventSequence } from "../src/servers/event-sequence.ts";
 import { LibraryReports, reportKinds } from "../src/servers/libraries/reports.ts";
@@ -167,10 +167,10 @@ describe("a violation", () => {
     ["Member Changes", committed().change(3, [0, 1, 2, 3]).change(4, [0, 1, 2, 3, 4])],
   ])("of %s is attributed to the library, and can be skipped (%#)", (name, run) => {
     expect(run.check().failure?.cause).toBe(`${name} is violated in hashicorp/raft`);
-    expect(findingOf(run.check().failure, "explanation")?.facts.join()).toContain(
+    expect(run.check().failure?.findings.explanation?.facts.join()).toContain(
       "no other culprit was found",
     );
-    expect(run.check([name]).failure?.property).not.toBe(name);
+    expect(invariantOf(run.check([name]).failure)?.property).not.toBe(name);
   });
 
   it.each<[string, Run]>([
@@ -296,7 +296,7 @@ it("finds a torn vote, and does not let it hide a later violation", () => {
     .boot(1, { term: 3, votedFor: 0 });
   const { tornVote, failure } = run.grant(1, 2, 4, { saves: false }).check();
   expect(tornVote?.cause).toBe("Stable Storage is violated in hashicorp/raft");
-  expect(failure?.property).toBe("Write-Ahead Rule");
+  expect(invariantOf(failure)?.property).toBe("Write-Ahead Rule");
 });
 
 describe("a store", () => {
@@ -319,7 +319,7 @@ describe("a store", () => {
   it("is not blamed for keeping the lower of two racing terms, which are both shown", () => {
     const run = new Run().enter(1, 2).grant(1, 0, 3).tell("termRace", 1, 1).tell("stable", 1, 1, 2);
     run.tell("boot", 1, hashicorp, nameOf(1), nameOf(1), 2, 3, nameOf(0), 0, 0, ...entriesOf([1]));
-    const { cause, explanation } = byKind(run.check().failure!);
+    const { cause, explanation } = flat(run.check().failure!);
     expect(cause).toContain("Stable Storage is violated in hashicorp/raft");
     expect(explanation!.steps.map(({ text }) => text)).toEqual(
       expect.arrayContaining(["S1 persisted term 3", "S1 persisted term 2"]),
@@ -328,7 +328,7 @@ describe("a store", () => {
 });
 
 it("shows both writes if a term decreases", () => {
-  const { explanation } = byKind(new Run().enter(0, 4).enter(1, 4).enter(0, 3).check().failure!);
+  const { explanation } = flat(new Run().enter(0, 4).enter(1, 4).enter(0, 3).check().failure!);
   expect(explanation!.steps.map(({ text }) => text)).toEqual([
     "S0 set its term to 4",
     "S0 set its term to 3",
@@ -350,7 +350,9 @@ it("finds a violation while the run goes on, although members and servers appear
     true,
   ]);
   // The verdict has been promised, so nothing may revise it.
-  expect(run.tell("unsupported", 2, 0).check().failure?.property).toBe("Monotone Term");
+  expect(invariantOf(run.tell("unsupported", 2, 0).check().failure)?.property).toBe(
+    "Monotone Term",
+  );
 });
 
 it("checks nothing if a process has several nodes, and says so", () => {

@@ -1,5 +1,5 @@
-import type { RunFailure } from "@raft-stress/results";
 import { expect, it } from "vitest";
+import { type FlatFailure, failureWith } from "../../results/test/flat-failure.ts";
 import { Progress, passesThrough } from "../src/lab/progress.ts";
 
 /** By second, reports in JSON and marks of operations. */
@@ -18,8 +18,8 @@ function runOf(script: Script, { seconds = 60, term = 1 } = {}): Progress {
   return progress;
 }
 
-const hangOf = (script: Script, more: Partial<RunFailure> = {}) =>
-  runOf(script).hangOf({ kind: "timeout", cause: "", reason: "", ...more }, 60_000);
+const hangOf = (script: Script, more: FlatFailure = {}) =>
+  runOf(script).hangOf(failureWith({ kind: "timeout", ...more }), 60_000);
 
 const operation = ["begin 7", "end 7"];
 const command = '["received"]';

@@ -1,10 +1,9 @@
 // The black-box failure reports of real servers, from made-up reports of their driver.
 
 import { resolve } from "node:path";
-import { findingOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import type { RunEnd } from "../../engine/src/run/runner.ts";
-import { byKind } from "../../results/test/findings.ts";
+import { flat } from "../../results/test/flat-failure.ts";
 import { serversReader } from "../src/servers/reader.ts";
 
 /** The reports are one second apart. */
@@ -269,7 +268,7 @@ describe("a recorded stall of servers without hooks", () => {
   };
 
   it("is lost at what a leader has logged, if it never serves a write", () => {
-    const { explanation, leads } = byKind(
+    const { explanation, leads } = flat(
       stalled([
         ["leads", 1],
         print("already running", "zap.Infof", "main.serve", "raft.runFSM"),
@@ -291,7 +290,7 @@ describe("a recorded stall of servers without hooks", () => {
 
   it("is lost at the first failed write after the last one that was served", () => {
     const reports = [["leads", 1], ...write(1, "done"), ...write(2, "unknown", "closed")];
-    const { explanation, leads } = byKind(
+    const { explanation, leads } = flat(
       stalled([...reports, ["demand"], ...write(3, "refused", "no")]),
     );
     expect(explanation!.sentence).toBe("S1 leads, but its writes fail");
@@ -308,7 +307,7 @@ main.notify()
 waited: 3500 ms
 `;
     const reports = [["leads", 1], ["demand"], ...write(1, "unknown", "no answer in time")];
-    const { explanation, leads } = byKind(stalled(reports, stacks));
+    const { explanation, leads } = flat(stalled(reports, stacks));
     expect(explanation!.sentence).toBe("S1 leads, but answers no write in time");
     expect(leads![0]).toMatchObject({ basis: "progress", atMs: 2500 });
     expect(leads![0]!.text).toContain("in main.notify (main.go:67)");
@@ -329,7 +328,7 @@ github.com/hashicorp/raft.(*Raft).runFSM()
 waited: 3 ms
 `;
     const reports = [["leads", 1], ["demand"], ...write(1, "unknown", "no answer in time")];
-    expect(findingOf(stalled(reports, stacks), "leads")!.leads[0]).toMatchObject({
+    expect(stalled(reports, stacks).findings.leads![0]).toMatchObject({
       text: "the applier of S1 has been blocked since then, in Apply > notify",
       place: expect.stringMatching(/main\.go:67$/),
     });
@@ -360,7 +359,7 @@ waited: ${waitedMs} ms
 
   it("has no sentence about a leader that is unknown", () => {
     expect(
-      findingOf(stalled([["demand"], ...write(1, "refused", "closed")]), "explanation"),
+      stalled([["demand"], ...write(1, "refused", "closed")]).findings.explanation,
     ).toBeUndefined();
   });
 });
@@ -368,7 +367,7 @@ waited: ${waitedMs} ms
 it("a stall says which steps came before its first sign", () => {
   const step = (at: number, text: string) => ["plan", "step", at, text];
   const error = ["log", 1, "error: no entry 7"];
-  const { plan, planLinesBefore } = failureOf(
+  const { context } = failureOf(
     [
       ...[step(0, "cluster:3"), step(1, "kill:1"), error, step(2, "heal"), step(3, "")],
       ...[["demand"], ...Array(6).fill(error), ["failure", "behind", 1, ["it is behind"]]],
@@ -376,7 +375,7 @@ it("a stall says which steps came before its first sign", () => {
     "",
     "cluster:3 kill:1 heal",
   );
-  expect([plan!.length, planLinesBefore]).toEqual([4, 2]);
+  expect([context.plan!.lines.length, context.plan!.linesBefore]).toEqual([4, 2]);
 });
 
 it("a line is no sign of a stall before the first fault, or before a successful write", () => {
@@ -390,7 +389,7 @@ it("a line is no sign of a stall before the first fault, or before a successful 
       ],
       "",
       "cluster:3 kill:0 kill:2",
-    ).planLinesBefore;
+    ).context.plan!.linesBefore;
   const write = [
     ["write", 1, 1, "key", "value"],
     ["return", 1, "done", ""],
@@ -447,7 +446,7 @@ it("tells the story of a refused write that a read returns, even without hooks",
     ["read", 2, 1, "k1"],
     ["return", 2, "done", "v1"],
   ];
-  const { story, leads } = byKind(failureOf(calls, "", "cluster:3", true));
+  const { story, leads } = flat(failureOf(calls, "", "cluster:3", true));
   expect(story?.sentence).toContain("returned not the leader, but Get(k1) returned its value");
   expect(leads!.map(({ text }) => text)).toContain("S1 answered it with not the leader");
 });

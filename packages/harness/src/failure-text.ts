@@ -1,13 +1,16 @@
-import { InvariantViolation, withViolationFinding } from "@raft-stress/checks/invariants";
+import { InvariantViolation, violatedInvariant } from "@raft-stress/checks/invariants";
 import { faultLines, formatPlan, labLanguage, planLines } from "@raft-stress/plans";
 import {
   blamedPosition,
+  type ExecutedPlan,
   evidenceLines,
-  type Failure,
+  failureAt,
   keptMessage,
   plainText,
   sourceAt,
-  violationSteps,
+  type ThrownError,
+  type ThrownFailure,
+  withDescription,
   withoutMiddle,
   withScriptPositions,
   withSourcePositions,
@@ -20,9 +23,9 @@ import type { Lab } from "./scenarios/lab/lab.ts";
 import { ImplementationError, type RunError } from "./sim/errors.ts";
 import type { Simulation } from "./sim/simulation.ts";
 
-export function recordFailure({ trace }: Simulation, failure: Failure, error: RunError): void {
-  if (failure.server === undefined) trace.test(failure.reason);
-  else trace.line("ERRO", failure.server, failure.reason);
+export function recordFailure({ trace }: Simulation, failure: ThrownFailure, error: RunError) {
+  if (failure.context.server === undefined) trace.test(failure.reason);
+  else trace.line("ERRO", failure.context.server, failure.reason);
   trace.labLines.push(...failureLines(failure));
   const { wholeMessage } = error.details;
   if (wholeMessage === undefined) return;
@@ -36,66 +39,75 @@ export function describeFailure(
   lab: Lab,
   simulation: Simulation,
   monitor: Monitor | undefined,
-): Failure {
-  const { id, expected, seen, server, timeline, symptom, observed, wholeMessage } = error.details;
+): ThrownFailure {
+  const reason = withScriptPositions(error.message);
+  const detected =
+    error instanceof InvariantViolation
+      ? describeViolation(error, reason, monitor)
+      : describeError(error, reason);
+  return failureAt<typeof detected>(withDescription(detected, identityOf(error)), {
+    atMs: simulation.nowMs,
+    event: simulation.events,
+    server: error.details.server,
+    step: lab.plan ? undefined : lab.currentStep,
+    plan: lab.plan && describeSteps(lab.plan),
+  });
+}
+
+function describeError(error: RunError, reason: string): ThrownError {
+  const { id, cause, expected, seen, timeline, symptom, observed, wholeMessage } = error.details;
   const stack = error.stack === undefined ? undefined : withSourcePositions(error.stack);
   const place = stack ? blamedPosition(stack) : undefined;
   const isAtLine = id?.location !== undefined || error instanceof ImplementationError;
   return {
-    ...identityOf(error),
-    reason: withScriptPositions(error.message),
-    ...(lab.plan ? describeSteps(lab.plan) : { step: lab.currentStep }),
-    atMs: simulation.nowMs,
-    event: simulation.events,
+    kind: "error",
+    cause,
+    reason,
     aspect: aspectOf(error),
     expected,
     seen,
-    server,
     timeline,
-    ...(symptom && { symptom }),
-    ...(observed && { observed }),
-    ...(wholeMessage && keptMessage(plainText(wholeMessage))),
+    symptom,
+    observed,
+    wholeMessage: wholeMessage ? keptMessage(plainText(wholeMessage)) : undefined,
     stack,
     place,
-    ...(place !== undefined && isAtLine && { excerpt: sourceAt(place) }),
-    ...(error instanceof InvariantViolation ? describeViolation(error, monitor) : {}),
+    excerpt: place !== undefined && isAtLine ? sourceAt(place) : undefined,
   };
 }
 
-function describeSteps({ steps, executed }: NonNullable<Lab["plan"]>) {
+function describeSteps({ steps, executed }: NonNullable<Lab["plan"]>): ExecutedPlan {
   const plan = formatPlan(steps);
   return {
-    plan: planLines(labLanguage, plan, executed),
-    planFaults: faultLines(labLanguage, plan, executed),
+    lines: planLines(labLanguage, plan, executed),
+    faults: faultLines(labLanguage, plan, executed),
   };
 }
 
-function describeViolation(
-  { details }: InvariantViolation,
-  monitor: Monitor | undefined,
-): Pick<Failure, "property" | "source" | "findings" | "statements"> {
-  const { property, source, statements } = details;
+function describeViolation({ details }: InvariantViolation, reason: string, monitor?: Monitor) {
   const evidence = details.evidence.map((seen) => {
     const disk = seen.disk ?? monitor?.diskAt(seen.event);
     return disk === undefined ? seen : { ...seen, disk };
   });
-  return withViolationFinding({ property, source, evidence, ...(statements && { statements }) });
+  return violatedInvariant({ ...details, evidence }, reason, "typescript");
 }
 
-function failureLines(failure: Failure): string[] {
+function failureLines(failure: ThrownFailure): string[] {
+  const { atMs, event, step, plan } = failure.context;
+  const { expected, seen, timeline = [], stack } = failure.kind === "error" ? failure : {};
   const lines = [`  ... FAILED: ${failure.reason}`];
-  if (failure.expected !== undefined) lines.push(`      expected: ${failure.expected}`);
-  if (failure.seen !== undefined) lines.push(`      got:      ${failure.seen}`);
-  if (failure.source !== undefined) lines.push(`      see:      ${failure.source}`);
-  for (const seen of violationSteps(failure))
-    lines.push(...evidenceLines(seen).map((line) => `      ${line}`));
-  lines.push(...(failure.timeline ?? []).map((line) => `      ${line}`));
+  if (expected !== undefined) lines.push(`      expected: ${expected}`);
+  if (seen !== undefined) lines.push(`      got:      ${seen}`);
+  if (failure.kind === "invariant") {
+    lines.push(`      see:      ${failure.source}`);
+    lines.push(...failure.evidence.flatMap(evidenceLines).map((line) => `      ${line}`));
+  }
+  lines.push(...timeline.map((line) => `      ${line}`));
   for (const note of failure.notes ?? []) lines.push(`      note:     ${note}`);
-  for (const line of failure.plan ?? []) lines.push(`      plan:     ${line}`);
-  if (failure.step !== undefined) lines.push(`      during:   ${failure.step}`);
-  lines.push(`      at:       ${failure.atMs.toFixed(3)} ms, event ${failure.event}`);
-  if (failure.stack !== undefined)
-    lines.push(...failure.stack.split("\n").map((line) => `      ${line}`));
+  for (const line of plan?.lines ?? []) lines.push(`      plan:     ${line}`);
+  if (step !== undefined) lines.push(`      during:   ${step}`);
+  lines.push(`      at:       ${atMs.toFixed(3)} ms, event ${event}`);
+  if (stack !== undefined) lines.push(...stack.split("\n").map((line) => `      ${line}`));
   return lines;
 }
 

@@ -1,7 +1,14 @@
 import { InvariantViolation } from "@raft-stress/checks/invariants";
 import type { KvModule } from "@raft-stress/kv/api";
 import type { MakeRaft } from "@raft-stress/raft/api";
-import type { Failure, Omission, Outcome, Seed } from "@raft-stress/results";
+import {
+  type Failure,
+  type Omission,
+  type Outcome,
+  type Seed,
+  type ThrownFailure,
+  withNotes,
+} from "@raft-stress/results";
 import { Adversary } from "./adversary/adversary.ts";
 import { isExcused } from "./adversary/excused.ts";
 import type { Schedule } from "./adversary/schedule.ts";
@@ -27,7 +34,7 @@ import { notesOnUserTest } from "./user-tests/notes.ts";
 /** The result of executing a run once. A run is executed again to confirm or explain a failure. */
 export interface Pass {
   readonly outcome: Outcome;
-  readonly failure: Failure | undefined;
+  readonly failure: ThrownFailure | undefined;
   /** A failure that is ignored because the adversarial schedule could have caused it. */
   readonly excused: Failure | undefined;
   readonly counts: LabCounts;
@@ -160,10 +167,7 @@ export async function runPass(
   };
   if (error === undefined)
     return { outcome: "pass", failure: undefined, excused: undefined, ...common };
-  const failure = {
-    ...describeFailure(error, lab, simulation, monitor),
-    notes: notes.length === 0 ? undefined : notes,
-  };
+  const failure = withNotes(describeFailure(error, lab, simulation, monitor), notes);
   if (isExcused(error, schedule, seed.steps !== undefined)) {
     simulation.trace.labLines.push(
       `  ... only safety is checked in this run; ignored: ${failure.reason}`,

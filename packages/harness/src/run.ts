@@ -12,12 +12,13 @@ import type { MakeRaft } from "@raft-stress/raft/api";
 import {
   checkedFields,
   type Failure,
-  type FailureFinding,
-  findingOf,
+  failureAt,
   formatSeed,
+  invariantOf,
   type Job,
+  type OtherFailure,
   type Outcome,
-  violationSteps,
+  type ThrownFailure,
   withFindings,
 } from "@raft-stress/results";
 import type { TraceLevel } from "@raft-stress/timeline/trace";
@@ -204,9 +205,8 @@ async function conclude(
   if (settings.record) {
     const repeat: Repeat = (options) => pass("none", options);
     const { entries } = simulation.trace;
-    const { findings = [], ...found } =
-      (await explainRun(failure, entries, repeat, settings.recordTimeline)) ?? {};
-    const explained = withLoggedFindings({ ...failure, ...found }, simulation, ...findings);
+    const found = await explainRun(failure, entries, repeat, settings.recordTimeline);
+    const explained = withLoggedExplanation(found, simulation);
     return { outcome, failure: explained, log: logText(simulation.trace, settings.traceLevel) };
   }
   if (settings.clock === "real" || settings.stopAtEvent !== undefined)
@@ -214,15 +214,14 @@ async function conclude(
 
   const replay = await pass("trace", {
     isReplay: true,
-    diskAt: violationSteps(failure).map(({ event }) => event),
+    diskAt: invariantOf(failure)?.evidence.map(({ event }) => event) ?? [],
   });
   const hash = simulation.hash.toString();
   const replayHash = replay.simulation.hash.toString();
   if (hash === replayHash) {
     const seen = replay.failure ?? failure;
     const explanation = explain(seen, replay.simulation.trace.entries);
-    const finding = explanation && ({ kind: "explanation", ...explanation } as const);
-    const explained = withLoggedFindings(seen, replay.simulation, finding);
+    const explained = withLoggedExplanation(withFindings(seen, { explanation }), replay.simulation);
     const text = logText(replay.simulation.trace, settings.traceLevel);
     const log = `${text}replayed once: the same run, trace hash ${hash}\n`;
     return { outcome, failure: explained, log };
@@ -236,20 +235,15 @@ async function conclude(
   ]);
 }
 
-/** Adds the findings to the failure, and their explanation to the log. */
-function withLoggedFindings(
-  found: Failure,
-  { trace }: Simulation,
-  ...findings: readonly (FailureFinding | undefined)[]
-): Failure {
-  const failure = withFindings(found, ...findings);
-  const explanation = findingOf(failure, "explanation");
+/** Adds a failure's explanation to the log, and the field that its check has read. */
+function withLoggedExplanation(failure: ThrownFailure, { trace }: Simulation): Failure {
+  const { explanation } = failure.findings;
   if (explanation === undefined) return failure;
   trace.labLines.push(...explanationLines(explanation).map((line) => `      ${line}`));
   // With inspect(), a timeline has these fields whatever the Raft calls its own.
   const isInspected = trace.entries.some(({ detail }) => detail?.kind === "state");
   const field = isInspected && failure.symptom && checkedFields[failure.symptom.kind]?.name;
-  return { ...failure, ...(field && { observed: { field } }) };
+  return field ? { ...failure, observed: { field } } : failure;
 }
 
 function nondeterministic(first: Pass, explanation: readonly string[]): Conclusion {
@@ -257,7 +251,8 @@ function nondeterministic(first: Pass, explanation: readonly string[]): Conclusi
   const { simulation } = first;
   const isFrame = (line: string) => /^ +at .*:\d+:\d+\)?$/.test(line);
   const frames = explanation.filter(isFrame);
-  const failure: Failure = {
+  const detected: OtherFailure = {
+    kind: "other",
     id: { check: "determinism" },
     cause,
     reason: `${cause}: ${explanation
@@ -265,9 +260,8 @@ function nondeterministic(first: Pass, explanation: readonly string[]): Conclusi
       .map((line) => line.trim())
       .join("; ")}`,
     stack: frames.length === 0 ? undefined : frames.join("\n"),
-    atMs: simulation.nowMs,
-    event: simulation.events,
   };
+  const failure = failureAt(detected, { atMs: simulation.nowMs, event: simulation.events });
   const log = [
     ...simulation.trace.labLines,
     ...explanation,

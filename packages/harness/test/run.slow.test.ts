@@ -1,6 +1,7 @@
 import type { MakeRaft, Raft, RaftEnv } from "@raft-stress/raft/api";
-import { findingOf } from "@raft-stress/results";
+import { invariantOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
+import { flat } from "../../results/test/flat-failure.ts";
 import { runIteration } from "../src/run.ts";
 import { HarnessFault } from "../src/sim/errors.ts";
 import { progressCells, progressLength } from "../src/sim/progress.ts";
@@ -125,16 +126,16 @@ describe("a Raft that never elects", () => {
   it("fails the first test, with expected and actual values, the step and the time", async () => {
     const { outcome, failure, log } = await run("TestInitialElection2A", silent);
     expect(outcome).toBe("fail");
-    expect(failure).toMatchObject({
+    expect(flat(failure!)).toMatchObject({
       cause: "expected one leader, got none",
       reason: "expected one leader, got none",
       expected: "a leader among the connected servers within about 5 s",
       seen: "none",
       step: "wait for the first leader",
     });
-    expect(failure?.atMs).toBeGreaterThan(4500);
-    expect(failure?.atMs).toBeLessThan(5500);
-    expect(failure?.stack).toBeUndefined();
+    expect(failure?.context.atMs).toBeGreaterThan(4500);
+    expect(failure?.context.atMs).toBeLessThan(5500);
+    expect(flat(failure!).stack).toBeUndefined();
     const lines = log!.split("\n");
     expect(lines.slice(0, 5)).toEqual([
       "Test (2A): initial election ...",
@@ -171,15 +172,15 @@ describe("a faulty Raft", () => {
         raft.append = (args) => append({ ...args, commands: args.commands.map(() => 666) });
     });
     const checked = await run("TestBasicAgree2B", deviating);
-    expect(checked.failure?.property).toBe("State Machine Safety");
-    expect(findingOf(checked.failure, "violation")?.steps).toHaveLength(2);
+    expect(invariantOf(checked.failure)?.property).toBe("State Machine Safety");
+    expect(invariantOf(checked.failure)?.evidence).toHaveLength(2);
     const { outcome, failure } = await run("TestBasicAgree2B", deviating, { checks: "off" });
     expect(outcome).toBe("fail");
     expect(failure?.cause).toBe("servers applied different commands at one index");
     expect(failure?.reason).toMatch(
       /^commit index 1: S\d applied (666|100), S\d had applied (666|100)$/,
     );
-    expect(failure?.server).toBeDefined();
+    expect(failure?.context.server).toBeDefined();
   });
 
   it("fails if it applies out of order", async () => {
@@ -215,7 +216,9 @@ describe("a faulty Raft", () => {
     );
     expect(outcome).toBe("fail");
     expect(failure?.reason).toBe("S0 applied 104 at index 4 without a majority");
-    expect(failure?.step).toBe("both followers are disconnected: no command may be committed");
+    expect(failure?.context.step).toBe(
+      "both followers are disconnected: no command may be committed",
+    );
   });
 
   it("fails the byte count if it sends each entry twice", async () => {
@@ -232,7 +235,7 @@ describe("a faulty Raft", () => {
     );
     expect(outcome).toBe("fail");
     expect(failure?.cause).toBe("too many RPC bytes");
-    expect(failure?.expected).toBe("at most 200000 bytes");
+    expect(flat(failure!).expected).toBe("at most 200000 bytes");
   });
 
   it("fails the RPC count if it sends too often", async () => {
@@ -335,12 +338,12 @@ describe("a Raft that throws", () => {
       if (doing === "getState()" && test === "TestBasicAgree2B") continue;
       const { outcome, failure, log } = await run(test, makeRaft);
       expect(outcome).toBe("crash");
-      expect(failure).toMatchObject({
+      expect(flat(failure!)).toMatchObject({
         cause: "threw Error: boom",
         reason: `S1 threw in ${doing}: Error: boom`,
         server: 1,
       });
-      expect(failure?.stack).toContain("run.slow.test.ts");
+      expect(flat(failure!).stack).toContain("run.slow.test.ts");
       expect(log).toContain(`  ... FAILED: S1 threw in ${doing}: Error: boom`);
     }
   });
@@ -376,7 +379,7 @@ describe("a Raft with endless events at one instant", () => {
     expect(outcome).toBe("stuck");
     expect(failure?.cause).toBe("endless events at the same virtual time");
     expect(failure?.reason).toMatch(/ at 100 ms; the last is S2: a timer\)$/);
-    expect(failure?.server).toBe(2);
+    expect(failure?.context.server).toBe(2);
   });
 });
 
@@ -430,7 +433,7 @@ describe("a Raft that is not deterministic", () => {
           /fourth run: S1: a timer, in \d+ ms$/.source,
       ),
     );
-    expect(failure?.stack).toMatch(/^ {4}at .*test\/run\.slow\.test\.ts:\d+:\d+/);
+    expect(flat(failure!).stack).toMatch(/^ {4}at .*test\/run\.slow\.test\.ts:\d+:\d+/);
     expect(log).toMatch(/^event \d+ differs$/m);
     expect(log).toMatch(/^ {2}fourth run: S1: a timer, in \d+ ms\n {4}at .*run\.slow\.test\.ts:/m);
   });
@@ -446,7 +449,7 @@ describe("a Raft that is not deterministic", () => {
           /applied or returned different data$/.source,
       ),
     );
-    expect(failure?.stack).toContain("run.slow.test.ts");
+    expect(flat(failure!).stack).toContain("run.slow.test.ts");
   });
 
   it("is found if the replay of a failed run differs", async () => {

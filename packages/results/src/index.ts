@@ -8,7 +8,10 @@ export {
   prefixed,
   unspecificCause,
 } from "./failure/cause.ts";
+export * from "./failure/context.ts";
 export * from "./failure/coverage-counters.ts";
+export * from "./failure/description.ts";
+export * from "./failure/detected.ts";
 export { type Evidence, evidenceLines } from "./failure/evidence.ts";
 export type { Explanation, ShownEvent, Stalled, StateEvidence } from "./failure/explanation.ts";
 export * from "./failure/finding.ts";
@@ -28,7 +31,7 @@ export * from "./failure/run-failure.ts";
 export * from "./failure/source-positions.ts";
 export { type Story, withStorySteps } from "./failure/story.ts";
 export * from "./failure/symptom.ts";
-export { type TimedVerdict, type Verdict, verdict } from "./failure/verdict.ts";
+export * from "./failure/verdict.ts";
 export * from "./identity/anchor.ts";
 export * from "./identity/fingerprint.ts";
 export { FingerprintIndex } from "./identity/fingerprint-index.ts";

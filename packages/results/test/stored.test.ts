@@ -1,11 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { liveFailure, publicFailure, storedFailure } from "../src/convert/failure.ts";
 import { Facts } from "../src/facts/facts.ts";
 import { type CommandFact, factKinds } from "../src/facts/kinds.ts";
-import { leadsIn } from "../src/failure/finding.ts";
 import { differences } from "../src/identity/fingerprint.ts";
-import { publicFailure } from "../src/json/lines.ts";
 import { formatHistoryEntry, readHistoryEntry } from "../src/stored/history.ts";
 import { FormatError } from "../src/stored/index.ts";
 import { headerFields } from "../src/stored/log.ts";
@@ -36,10 +35,10 @@ it("keeps a new field of a failure out of runs.json, the history and the JSON ou
     findings: [{ kind: "explanation" as const, sentence: "why", facts: [], steps, ...secret }],
     sites: [{ role: "at", place: "a.go:1", ...secret }],
   };
-  const failure = { ...one, further: [one] };
+  const failure = liveFailure({ ...one, further: [one] });
   const entry = { v: 1 as const, at: "1", subject: "s", seed: "1", test: "T", failed: 1, total: 1 };
   for (const text of [
-    formatRuns(recordWith(failure, secret, secret) as never),
+    formatRuns(recordWith(storedFailure(failure), secret, secret) as never),
     JSON.stringify(publicFailure(failure)),
   ]) {
     expect(text).toContain("S0 votes");
@@ -54,7 +53,7 @@ it("stores the fields that draw a report, but does not publish them", () => {
   const failure = { cause: "lost", reason: "lost", stack: "at f", dependencyLines: ["a.go:1"] };
   const stored = readRuns(JSON.parse(formatRuns(recordWith(failure) as never)));
   expect(stored.tests[0]!.causes[0]!.shortest.failure).toEqual(failure);
-  expect(publicFailure(failure)).toEqual({ cause: "lost", reason: "lost" });
+  expect(publicFailure(liveFailure(failure))).toEqual({ cause: "lost", reason: "lost" });
 });
 
 it("reads back a number that JSON cannot hold", () => {
@@ -77,12 +76,13 @@ describe("the runs.json of each release", () => {
     const ofVersion3 = records.filter(({ v }) => v === 3);
     const stored = ofVersion3.flatMap(failuresOf);
     expect(stored.filter(({ explanation }) => explanation).length).toBeGreaterThan(0);
-    for (const [i, failure] of ofVersion3.map(readRuns).flatMap(failuresOf).entries()) {
+    const failures = ofVersion3.map(readRuns).flatMap(failuresOf).map(liveFailure);
+    for (const [i, failure] of failures.entries()) {
       const { evidence, explanation, story, state } = publicFailure(failure);
       const found = Object.entries({ evidence, explanation, story, state });
       for (const [field, value] of found)
         if (field in stored[i]) expect(stored[i][field]).toMatchObject(value!);
-      expect(leadsIn(failure)).toEqual(stored[i].leads ?? []);
+      expect(failure.findings.leads ?? []).toEqual(stored[i].leads ?? []);
     }
   });
 

@@ -1,10 +1,11 @@
 import {
   type Explanation,
   type Failure,
-  type FailureFinding,
   leadAt,
   type Omission,
-  type Site,
+  type ThrownFailure,
+  withDescription,
+  withFindings,
 } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import { type Experiment, explainByExperiments, explainLostProgress } from "./explain.ts";
@@ -24,49 +25,40 @@ export type Repeat = (options: {
  */
 const maxEvents = 40_000;
 
-export interface ExplainedRun {
-  readonly findings: readonly FailureFinding[];
-  readonly sites?: readonly Site[];
-}
-
 /** Explains a recorded failure, and finds the source lines. Repeats the run for both. */
 export async function explainRun(
-  failure: Failure,
+  failure: ThrownFailure,
   entries: readonly TraceEntry[],
   repeat: Repeat,
   record: RecordRun | undefined,
-): Promise<ExplainedRun | undefined> {
+): Promise<ThrownFailure> {
   const progress = explainLostProgress(failure, entries);
   const found =
     progress?.explanation ??
     (await explainByExperiments(failure, entries, experimentFor(failure, repeat)));
-  if (found === undefined) return undefined;
-  const lastEvent = progress && failure.event <= maxEvents ? failure.event : undefined;
+  if (found === undefined) return failure;
+  const lastEvent =
+    progress && failure.context.event <= maxEvents ? failure.context.event : undefined;
   const history = new TraceHistory(entries);
   const { explanation, waiting } = await withLines(found, history, record, lastEvent);
   const lostAt = progress?.lostAt && explanation.steps[found.steps.indexOf(progress.lostAt)];
   const { stalled } = explanation;
   const stall = { calls: history.calls, stalled, lostAt, silence: progress?.silence };
-  const awaited = waiting && awaitBehind(waiting, { ...stall, endMs: failure.atMs });
+  const awaited = waiting && awaitBehind(waiting, { ...stall, endMs: failure.context.atMs });
   const leads = [lostAt && leadAt("progress", lostAt), awaited?.lead].filter((it) => !!it);
-  return {
-    findings: [
-      { kind: "explanation", ...explanation },
-      { kind: "leads", leads },
-    ],
-    ...(awaited && { sites: [awaited.site] }),
-  };
+  const located = withDescription(failure, { sites: awaited && [awaited.site] });
+  return withFindings(located, { explanation, leads });
 }
 
 function experimentFor(failure: Failure, repeat: Repeat): Experiment {
   // Omitting a message may add a few events before the time of the failure.
-  const stopAtEvent = Math.ceil(1.2 * failure.event) + 100;
+  const stopAtEvent = Math.ceil(1.2 * failure.context.event) + 100;
   let eventsLeft = maxEvents;
   return async (without) => {
     if (eventsLeft < stopAtEvent) return undefined;
     const { failure: other } = await repeat({ without, stopAtEvent });
-    eventsLeft -= other?.event ?? stopAtEvent;
-    return other !== undefined && other.atMs <= failure.atMs;
+    eventsLeft -= other?.context.event ?? stopAtEvent;
+    return other !== undefined && other.context.atMs <= failure.context.atMs;
   };
 }
 

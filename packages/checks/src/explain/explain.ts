@@ -1,10 +1,10 @@
 import {
   type Explanation,
-  type Failure,
   formatSeconds,
+  invariantOf,
   type Omission,
   type ShownEvent,
-  violationSteps,
+  type ThrownFailure,
 } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import { omissionOf } from "./experiments.ts";
@@ -30,7 +30,10 @@ const maxSteps = 12;
  * Describes what a trace at level `trace` shows about a failure. Returns undefined if it shows no
  * more than the failure itself.
  */
-export function explain(failure: Failure, entries: readonly TraceEntry[]): Explanation | undefined {
+export function explain(
+  failure: ThrownFailure,
+  entries: readonly TraceEntry[],
+): Explanation | undefined {
   const history = new TraceHistory(entries);
   if (isStall(failure)) {
     const found = explainStall(history, failure.symptom?.kind);
@@ -47,7 +50,7 @@ export function explain(failure: Failure, entries: readonly TraceEntry[]): Expla
 
 /** Explains a violation like `explain`, but tests the suspects, and adds the deciding events. */
 export async function explainByExperiments(
-  failure: Failure,
+  failure: ThrownFailure,
   entries: readonly TraceEntry[],
   experiment: Experiment,
 ): Promise<Explanation | undefined> {
@@ -62,7 +65,7 @@ export async function explainByExperiments(
     if (omission === undefined) continue;
     const request = history.calls.find(({ sent }) => sent === entry);
     // No run fails without its failing event, so omitting that one would show nothing.
-    const isFailing = (request?.arrival ?? entry).atMs >= failure.atMs;
+    const isFailing = (request?.arrival ?? entry).atMs >= failure.context.atMs;
     const stillFails = isFailing ? undefined : await experiment(omission.without);
     if (stillFails) continue;
     const steps = [...requestOf(history, entry), ...decisions];
@@ -73,7 +76,7 @@ export async function explainByExperiments(
   return assemble(failure, history, facts, decisions);
 }
 
-function isStall({ aspect, symptom }: Failure): boolean {
+function isStall({ aspect, symptom }: ThrownFailure): boolean {
   return aspect === "progress" || symptom?.kind === "obstructedWait";
 }
 
@@ -90,7 +93,7 @@ export interface LostProgress {
  * server logged then. Returns undefined for other failures.
  */
 export function explainLostProgress(
-  failure: Failure,
+  failure: ThrownFailure,
   entries: readonly TraceEntry[],
 ): LostProgress | undefined {
   const kind = failure.symptom?.kind;
@@ -154,17 +157,15 @@ const isEvent = (finding: Finding) => finding.kind === "event";
  * which a replay had no failure, and makes the first finding the cause.
  */
 function assemble(
-  failure: Failure,
+  failure: ThrownFailure,
   history: TraceHistory,
   findings: readonly Finding[],
   decisions: readonly EventFinding[] = [],
   omitted?: string,
 ): Explanation {
-  const { property, cause, reason, event, atMs, server } = failure;
-  const evidence = violationSteps(failure);
-  const [text = "", ...remarks] = failure.statements ?? [
-    reason.replace(`${property ?? cause}: `, ""),
-  ];
+  const { event, atMs, server } = failure.context;
+  const { property = failure.cause, evidence = [], statements } = invariantOf(failure) ?? {};
+  const [text = "", ...remarks] = statements ?? [failure.reason.replace(`${property}: `, "")];
   const wording = new Wording(history);
   const facts = findings.flatMap((it) => wording.sentence(it) ?? []);
   const events = findings.filter(isEvent);

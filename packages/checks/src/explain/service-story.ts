@@ -1,5 +1,5 @@
 // Adds the story of the guilty operation to the failure of a TypeScript service.
-import type { Failure } from "@raft-stress/results";
+import { type Failure, type ThrownFailure, withNotes } from "@raft-stress/results";
 import { allOperations, type Operation, type ServiceHistory } from "@raft-stress/timeline";
 import type { Anomaly } from "../operations/anomaly.ts";
 import { isOverdue, pendingAnomaly } from "../operations/pending.ts";
@@ -11,20 +11,21 @@ import type { RecordRun } from "./source-lines.ts";
 const electionMs = 2000;
 
 export async function withServiceStory(failure: Failure, record: RecordRun): Promise<Failure> {
-  const isAboutOperations = failure.aspect === "safety" || failure.aspect === "progress";
-  if (!isAboutOperations || failure.property !== undefined) return failure;
+  if (failure.kind !== "error") return failure;
+  if (failure.aspect !== "safety" && failure.aspect !== "progress") return failure;
   try {
     const { timeline } = await record(allOperations);
     const lastEvent = timeline.cutAt ?? timeline.entries.at(-1)!.event;
-    if (lastEvent < failure.event) throw new Error(`the recording ends at event ${lastEvent}`);
+    if (lastEvent < failure.context.event)
+      throw new Error(`the recording ends at event ${lastEvent}`);
     return withStory(failure, timeline.service!, anomalyOf(failure, timeline.service!));
   } catch (error) {
     const note = `raft-stress could not follow the operations of this run: ${error}`;
-    return { ...failure, notes: [...(failure.notes ?? []), note] };
+    return withNotes(failure, [note]);
   }
 }
 
-function anomalyOf(failure: Failure, history: ServiceHistory): Anomaly | undefined {
+function anomalyOf(failure: ThrownFailure, history: ServiceHistory): Anomaly | undefined {
   const { operations } = history;
   if (failure.aspect === "progress") {
     // A client that has crashed leaves its operation behind.
@@ -38,7 +39,7 @@ function anomalyOf(failure: Failure, history: ServiceHistory): Anomaly | undefin
   const { calls } = failure.observed ?? {};
   const isRejected = ({ client, begin, reply }: Operation) =>
     calls === undefined
-      ? reply?.atMs === failure.atMs
+      ? reply?.atMs === failure.context.atMs
       : calls.some((call) => call.client === client && call.atMs === begin.atMs);
   return anomalyBehind(history, operations.filter(isRejected));
 }

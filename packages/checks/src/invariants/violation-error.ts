@@ -1,10 +1,11 @@
 import type {
   Aspect,
   Evidence,
-  FailureFinding,
   FailureId,
   Observation,
   Symptom,
+  TestedLanguage,
+  ViolatedInvariant,
 } from "@raft-stress/results";
 
 /** What an error that ends a run contributes to the failure of that run. */
@@ -37,13 +38,25 @@ export interface ViolationDetails extends ErrorDetails {
   readonly statements?: readonly string[];
 }
 
-/** Returns the details as fields of a failure. */
-export function withViolationFinding<Details extends Pick<ViolationDetails, "evidence">>({
-  evidence,
-  ...details
-}: Details) {
-  const findings: readonly FailureFinding[] = [{ kind: "violation", steps: evidence }];
-  return { ...details, findings };
+/** Returns what a violation says about its failure, apart from the server. */
+export function violatedInvariant(
+  { id, cause, property, source, evidence, statements, symptom }: ViolationDetails,
+  reason: string,
+  language: TestedLanguage,
+): ViolatedInvariant {
+  return {
+    kind: "invariant",
+    language,
+    aspect: "safety",
+    id,
+    cause,
+    reason,
+    property,
+    source,
+    evidence,
+    statements,
+    symptom,
+  };
 }
 
 /** An invariant of Raft is violated. Thrown in the event that violates it. */

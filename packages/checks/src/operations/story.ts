@@ -66,7 +66,7 @@ export function withStory<Failure extends RunFailure>(
 ): Failure {
   if (anomaly === undefined) return failure;
   const { story, leads } = tell(history, anomaly);
-  return withLeads(withFindings(failure, { kind: "story", ...story }), leads);
+  return withLeads(withFindings(failure, { story }), leads);
 }
 
 interface Rows {

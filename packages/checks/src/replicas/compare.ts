@@ -1,5 +1,13 @@
 // Compares the replicas of a run that has ended.
-import type { NewFailure, StateEvidence } from "@raft-stress/results";
+import {
+  type DivergedReplicas,
+  type Failure,
+  failureAt,
+  replicaCheck,
+  type StateEvidence,
+  type TestedLanguage,
+  withFindings,
+} from "@raft-stress/results";
 import {
   type Difference,
   differenceIn,
@@ -30,13 +38,15 @@ export interface ReplicaComparison {
   /** The names in --check-fields, and whether each is the name of a compared field. */
   readonly named: readonly { readonly name: string; readonly isCompared: boolean }[];
   /** A failure for each field that --check-fields has named and that differs. */
-  readonly failures: readonly NewFailure[];
+  readonly failures: readonly Failure<DivergedReplicas>[];
 }
 
-export const replicaCheck = "replica-field";
-
 /** `names` are those in --check-fields. */
-export function compareReplicas(replicas: Replicas, names: readonly string[]): ReplicaComparison {
+export function compareReplicas(
+  replicas: Replicas,
+  names: readonly string[],
+  language: TestedLanguage,
+): ReplicaComparison {
   const pairs = pairsOf(replicas);
   const isNamed = (field: Field) => names.some((name) => isNamedBy(field, name));
   const isCompared = (field: Field) => {
@@ -62,7 +72,7 @@ export function compareReplicas(replicas: Replicas, names: readonly string[]): R
     })),
     failures: differences
       .filter(({ cell }) => isNamed(cell.field))
-      .map((difference) => failureOf(describe(difference), difference)),
+      .map((difference) => failureOf(describe(difference), difference, language)),
   };
 }
 
@@ -123,18 +133,15 @@ function whyNoField(replicas: Replicas): string {
   return `the applier changes only fields that look local (${names}; ${advice})`;
 }
 
-function failureOf(finding: StateEvidence, { suspect }: Difference): NewFailure {
+function failureOf(finding: StateEvidence, { suspect }: Difference, language: TestedLanguage) {
   const { field, sentence, facts, steps } = finding;
   const rule = suspect.load ? "restore" : "command";
   const cause = `${field} differs between replicas after a ${rule}`;
   const { event, atMs } = steps.at(-1)!;
-  return {
-    id: { check: replicaCheck, rule, component: field },
-    cause,
-    reason: sentence,
-    event,
-    atMs,
-    findings: [{ kind: "explanation", sentence, facts, steps }],
-    observed: { hasCode: true },
-  };
+  const id = { check: replicaCheck, rule, component: field };
+  const failure = failureAt<DivergedReplicas>(
+    { kind: "divergence", language, id, cause, reason: sentence, observed: { hasCode: true } },
+    { event, atMs },
+  );
+  return withFindings(failure, { explanation: { sentence, facts, steps } });
 }

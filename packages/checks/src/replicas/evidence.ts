@@ -1,13 +1,19 @@
 // Adds a comparison to the failure of its run.
-import { findingOf, type RunFailure, type StateEvidence, withFindings } from "@raft-stress/results";
-import { type ReplicaComparison, replicaCheck } from "./compare.ts";
+import {
+  publicKind,
+  type RunFailure,
+  type StateEvidence,
+  withFindings,
+  withFurtherFailures,
+  withObserved,
+} from "@raft-stress/results";
+import type { ReplicaComparison } from "./compare.ts";
 import { changedCommandField } from "./wording.ts";
 
 const maxOtherFields = 4;
 
 /** A data race or a broken Raft can make the replicas of a correct service differ. */
-const isBelowService = ({ kind, property }: RunFailure) =>
-  kind === "race" || property !== undefined;
+const isBelowService = ({ kind }: RunFailure) => kind === "race" || kind === "invariant";
 
 /**
  * Gives a failure the first finding on which it depends. Correct replicas may differ in a field
@@ -19,7 +25,7 @@ export function withReplicaEvidence<Failure extends RunFailure>(
   { findings, compared }: ReplicaComparison,
   hasAsked: boolean,
 ): Failure {
-  const hasState = findingOf(failure, "state") || failure.id?.check === replicaCheck;
+  const hasState = failure.findings.state || failure.kind === "divergence";
   if (findings.length === 0 || hasState) return failure;
   const related = findings.find((finding) => dependsOn(failure, finding, compared));
   const shown = related ?? findings[0]!;
@@ -30,10 +36,9 @@ export function withReplicaEvidence<Failure extends RunFailure>(
     ...shown.facts,
     ...(otherNames ? [`other fields that differ: ${otherNames}`] : []),
   ];
-  const state = { ...shown, kind: "state", facts } as const;
   if (related === undefined && !hasAsked)
-    return withFindings(failure, { ...state, isUnrelated: true });
-  return withFindings({ ...failure, observed: { ...failure.observed, hasCode: true } }, state);
+    return withFindings(failure, { state: { ...shown, facts, isUnrelated: true } });
+  return withFindings(withObserved(failure, { hasCode: true }), { state: { ...shown, facts } });
 }
 
 function dependsOn(
@@ -44,25 +49,26 @@ function dependsOn(
   // The servers' own hashes have shown that their states differ.
   if (field === changedCommandField || failure.id?.check === "replica-divergence") return true;
   // A handler also reads local values, such as the last term, which do not explain its result.
-  if (findingOf(failure, "story") && isSingleValue && isAfterLoad === false) return false;
+  if (failure.findings.story && isSingleValue && isAfterLoad === false) return false;
   // A wrong result comes from the service's tables.
   return isWrongResult(failure) && (!isSingleValue || compared.length === 1);
 }
 
-function isWrongResult({ aspect, kind, id, observed }: RunFailure): boolean {
-  const hasStopped = kind !== undefined && kind !== "failed" && kind !== "violation";
-  const isLiveness = aspect === "progress" || id?.check?.startsWith("liveness") === true;
+function isWrongResult(failure: RunFailure): boolean {
+  const { id, observed } = failure;
+  const hasStopped = ![undefined, "failed", "violation"].includes(publicKind(failure));
+  const lacksProgress = failure.kind === "error" && failure.aspect === "progress";
+  const isLiveness = lacksProgress || id?.check?.startsWith("liveness") === true;
   return !hasStopped && !isLiveness && !observed?.isStall;
 }
 
 /** Each named field is a cause beside the run's own, so that accepting one hides no other. */
-export function withFieldFailures(
-  own: RunFailure | undefined,
-  failures: readonly RunFailure[],
-): RunFailure | undefined {
+export function withFieldFailures<F extends RunFailure>(
+  own: F | undefined,
+  failures: readonly F[],
+): F | undefined {
   const [first, ...rest] = failures;
   const owns = own === undefined ? [] : [own, ...(own.further ?? [])];
   if (first === undefined || owns.some(isBelowService)) return own;
-  const further = [...rest, ...owns.map(({ further: _, ...each }) => each)];
-  return further.length > 0 ? { ...first, further } : first;
+  return withFurtherFailures(first, [...rest, ...owns.map(({ further: _, ...each }) => each)]);
 }

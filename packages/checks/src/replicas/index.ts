@@ -1,4 +1,4 @@
-export { compareReplicas, type ReplicaComparison, replicaCheck } from "./compare.ts";
+export { compareReplicas, type ReplicaComparison } from "./compare.ts";
 export { withFieldFailures, withReplicaEvidence } from "./evidence.ts";
 export * from "./replica.ts";
 export { SuspectFields } from "./suspects.ts";

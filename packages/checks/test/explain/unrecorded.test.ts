@@ -1,5 +1,5 @@
+import { failureAt, type ThrownError } from "@raft-stress/results";
 import { expect, it } from "vitest";
-import type { Failure } from "../../../results/src/failure/run-failure.ts";
 import { Trace } from "../../../timeline/src/trace.ts";
 import { tracePacket } from "../../../timeline/src/trace-packet.ts";
 import { explain } from "../../src/explain/explain.ts";
@@ -18,8 +18,11 @@ function sentenceAfter(meanwhile: (trace: Trace) => void, dropped = 0) {
   meanwhile(trace);
   Object.assign(moment, { events: 5, nowMs: 5000 });
   trace.test("no leader");
-  const failure = { cause: "", reason: "", aspect: "progress", event: 5, atMs: 5000 };
-  return explain(failure as Failure, trace.entries.slice(dropped))?.sentence;
+  const failure = failureAt<ThrownError>(
+    { kind: "error", cause: "", reason: "", aspect: "progress" },
+    { event: 5, atMs: 5000 },
+  );
+  return explain(failure, trace.entries.slice(dropped))?.sentence;
 }
 
 it("reports a request that a running server has not answered", () => {

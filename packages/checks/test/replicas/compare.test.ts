@@ -28,7 +28,7 @@ function compare(scripts: readonly string[], names: string[] = [], file?: string
       replica.change(cells.get(name)!, value, value, { writer, spot: now() });
     }
   }
-  return compareReplicas(replicas, names);
+  return compareReplicas(replicas, names, "typescript");
 }
 
 it.each([

@@ -1,13 +1,7 @@
 // Finds the causes that one bug probably has in common, so that they get one report. Only reports
 // are grouped: counts, identities and accepted failures stay per cause.
 import type { CauseReport } from "@raft-stress/report";
-import {
-  type FailureId,
-  findingOf,
-  locationsOf,
-  pluralise,
-  type ShownEvent,
-} from "@raft-stress/results";
+import { type FailureId, locationsOf, pluralise, type ShownEvent } from "@raft-stress/results";
 import { byImportance, type Importance, importanceOf } from "../results/importance.ts";
 import type { Cause } from "../results/tally.ts";
 import { type ShownCause, shownCause } from "./shown-cause.ts";
@@ -78,7 +72,7 @@ function sharesOf(members: readonly GroupMember[]) {
 
 function originsOf({ failure, run, mark }: ShownCause): readonly Origin[] {
   // Its report has the command that accepts it.
-  if (failure.knownBug !== undefined) return [];
+  if (failure.findings.knownBug !== undefined) return [];
   if (failure.id?.check === "data-race") {
     const functions = new Set(functionsOf(failure.id));
     return [...functions].map((name) => ({ kind: "function", name }));
@@ -97,16 +91,16 @@ function originsOf({ failure, run, mark }: ShownCause): readonly Origin[] {
 
 /** The last step of a violation may also be a message, which is sent long after the write. */
 function violatingWrite(failure: ShownCause["run"]["failure"]): ShownEvent | undefined {
-  if (failure?.property === undefined) return undefined;
-  const last = findingOf(failure, "explanation")?.steps.at(-1);
+  if (failure?.kind !== "invariant") return undefined;
+  const last = failure.findings.explanation?.steps.at(-1);
   const isWrite = last?.action !== undefined && "part" in last.action;
-  return findingOf(failure, "write")?.steps[0] ?? (isWrite ? last : undefined);
+  return failure.findings.write ?? (isWrite ? last : undefined);
 }
 
 function groupOf(sharing: readonly GroupMember[], { kind, name }: Origin): CauseGroup {
   // A run that is stopped at the write has none of its consequences.
   const isAtWrite = ({ shown }: GroupMember) =>
-    violatingWrite(shown.failure) !== undefined && !findingOf(shown.failure, "state");
+    violatingWrite(shown.failure) !== undefined && !shown.failure.findings.state;
   // A cause that has taken over a proof is not compared with passing runs.
   const isCompared = ({ shown }: GroupMember) => kind === "proof" && shown.comparison !== undefined;
   const root = sharing.find(isAtWrite) ?? sharing.find(isCompared) ?? sharing[0]!;

@@ -1,7 +1,7 @@
 // The remarks at the end of a cause's report: its other tests, notes on its run, and its frequency.
 
 import type { Labelled } from "@raft-stress/report";
-import { pluralise } from "@raft-stress/results";
+import { isHang, isViolation, pluralise } from "@raft-stress/results";
 import { hasCompany } from "../results/cause-count.ts";
 import { formatInterval, wilsonInterval } from "../results/statistics.ts";
 import type { Cause, FailedRun } from "../results/tally.ts";
@@ -59,7 +59,7 @@ function ownVerdicts({ tests, count }: Cause): readonly string[] {
 
 /** `go test` does not check invariants, so no sleep makes it show a violation. */
 function goTestAdvice({ failure }: ShownCause): string | undefined {
-  return failure.kind === "violation" ? undefined : failure.proof?.withGoTest;
+  return isViolation(failure) ? undefined : failure.proof?.withGoTest;
 }
 
 /** Plain Go tests that share a helper may fail at its line for unrelated reasons. */
@@ -98,11 +98,12 @@ export function joinWithLimit(items: readonly string[], max: number): string {
 
 function notesOf(cause: Cause, { failure, comparison }: ShownCause): readonly string[] {
   const { tests } = cause;
-  const { notes = [], waitedSinceMs } = failure;
+  const { notes = [] } = failure;
+  const waitedSinceMs = isHang(failure) ? failure.waitedSinceMs : undefined;
   const hint = waitedSinceMs === undefined ? [] : timeoutHint(tests, waitedSinceMs / 1000);
   const nearMisses = new Set(tests.flatMap(({ found }) => found.nearMiss ?? []));
   return [
-    ...knownBugNotes(cause, failure.knownBug),
+    ...knownBugNotes(cause, failure.findings.knownBug),
     ...[...nearMisses].slice(0, maxNamedTests),
     ...notes,
     ...hint,

@@ -7,7 +7,7 @@ import type {
   FailedTest,
   ReportedEvent,
 } from "@raft-stress/report";
-import { findingOf, formatSeconds, locationsOf, sourceLocationsIn } from "@raft-stress/results";
+import { formatSeconds, isThrown, locationsOf, sourceLocationsIn } from "@raft-stress/results";
 import { replayOfLog } from "../options/invocation.ts";
 import { userShell } from "../options/shell.ts";
 import { hasCompany } from "../results/cause-count.ts";
@@ -31,10 +31,12 @@ export function causeReport(
   ending: ClosingOptions,
 ): CauseReport {
   const { failure } = shown;
-  const explanation = findingOf(failure, "explanation");
-  const { proof, plan = [], excerpt = [], timeline = [] } = failure;
-  const standing = cause.standing ?? (failure.knownBug && "known");
-  const tags = [cause.standing, failure.knownBug && "known bug", course?.verdictOn(cause)];
+  const { explanation, story, knownBug } = failure.findings;
+  const { proof, excerpt = [] } = failure;
+  const plan = failure.context.plan?.lines ?? [];
+  const { timeline = [] } = failure.kind === "error" || failure.kind === "failed" ? failure : {};
+  const standing = cause.standing ?? (knownBug && "known");
+  const tags = [cause.standing, knownBug && "known bug", course?.verdictOn(cause)];
   const remark = simulationRemark(cause, shown);
   const investigation = ending.explained?.get(cause.key);
   return {
@@ -49,7 +51,7 @@ export function causeReport(
     wholeMessage: failure.wholeMessage,
     frequency: frequency(cause, ending.goal.maxFailures),
     sentences: shown.sentences,
-    story: findingOf(failure, "story")?.sentence,
+    story: story?.sentence,
     diagram: explanation ? [] : timeline,
     details: shown.details,
     // That a plan was shrunk says little beside the plan itself.
@@ -110,7 +112,8 @@ function reportedEvents({ events, failure, leads, mark }: ShownCause): readonly 
   }));
 }
 
-function failedAt({ place, failure: { event, atMs } }: ShownCause): string | undefined {
+function failedAt({ place, failure }: ShownCause): string | undefined {
+  const { event, atMs } = failure.context;
   if (place === undefined || event === undefined || atMs === undefined) return place;
   return `${place}, event ${event} at ${formatSeconds(atMs)}`;
 }
@@ -151,12 +154,13 @@ function replayByLog({ run: { log, variation }, failure: { proof } }: ShownCause
 }
 
 function placesOf(cause: Cause, { failure, leads, listedLeads, mark }: ShownCause): string[] {
-  const { id, sites = [], dependencyLines = [] } = failure;
+  const [{ id, sites = [] }, { dependencyLines = [] }] = [failure, failure.findings];
   // A failure without an id has its location only in its cause.
   const ofCheck = id
     ? locationsOf(id).filter((place) => !dependencyLines.includes(place))
     : sourceLocationsIn(cause.text).map(({ file, line }) => `${file}:${line}`);
-  const before = [mark?.step, ...listedLeads, failure, ...sites].map((each) => each?.place);
+  const thrown = isThrown(failure) ? failure : undefined;
+  const before = [mark?.step, ...listedLeads, thrown, ...sites].map((each) => each?.place);
   const all = [...before, ...ofCheck, ...leads.map(({ place }) => place)];
   return [...new Set(all)].filter((place) => place !== undefined);
 }

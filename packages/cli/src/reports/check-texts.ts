@@ -1,12 +1,12 @@
 import { stripVTControlCharacters } from "node:util";
-import { findingOf, type RunFailure, storedCauses } from "@raft-stress/results";
+import { type RunFailure, storedCauses } from "@raft-stress/results";
 import { rewordCause } from "./cause-wording.ts";
 
 /** If the reason is just the cause with its values filled in, it becomes the headline. */
 export function checkTextsOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
-  const { property, subtests = [] } = failure;
-  const explanation = findingOf(failure, "explanation");
-  const reason = property === undefined ? failure.reason : withoutPrefix(failure.reason, property);
+  const [{ subtests = [] }, { explanation }] = [failure, failure.findings];
+  const reason =
+    failure.kind === "invariant" ? withoutPrefix(failure.reason, failure.property) : failure.reason;
   const [first = "", ...others] = reason.split("\n");
   const firstLine = hasSubtests ? first.replace(` in ${subtests[0]}`, "") : first;
   const sentences = explanation ? [explanation.sentence] : [first, ...others];

@@ -1,5 +1,5 @@
 // Tells a student what the course's own `go test` would say about the lab.
-import { type FailureKind, pluralise } from "@raft-stress/results";
+import { pluralise, type RunFailure } from "@raft-stress/results";
 import {
   addContinued,
   type CauseCount,
@@ -40,7 +40,7 @@ export function courseOf(tally: Tally): Course | undefined {
 const isPartX = ({ test }: TestTally) => test.suite === "go" && test.part.endsWith("X");
 
 /** The other kinds are limits of the simulation, which `go test` does not have. */
-const ownVerdicts: Partial<Record<FailureKind, string>> = {
+const ownVerdicts: Partial<Record<RunFailure["kind"], string>> = {
   failed: "go test reports it too",
   panic: "go test reports it too",
   race: "go test -race reports it too",
@@ -53,7 +53,7 @@ function verdictOn(cause: Cause, courseTests: ReadonlySet<string | undefined>): 
     courseTests.has(tally.test.name) ? found : [],
   );
   if (counts.length === 0) return undefined;
-  if (!counts.every(isViolation)) return ownVerdicts[failureOf(cause.shortest, cause.text).kind!];
+  if (!counts.every(isViolation)) return ownVerdicts[failureOf(cause.shortest, cause.text).kind];
   const { runs, failed } = continuedIn(counts);
   if (runs === 0) return "found by an invariant";
   if (failed === 0) return `go test passes ${runs === 1 ? "such a run" : `${runs} such runs`}`;

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { CauseReport, PageData, Recording, Report, ReportData } from "@raft-stress/report";
-import { findingOf, type Lead, type ShownEvent } from "@raft-stress/results";
+import { type Lead, type RunFailure, type ShownEvent, withProof } from "@raft-stress/results";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { TestRates } from "../results/history/rates.ts";
@@ -87,7 +87,7 @@ function asInPage(found: Investigation): Investigation {
   if (found.page === undefined) return found;
   const { run, otherLog = found.log } = found.page;
   const { proof, notes } = found.run.failure!;
-  const failure = { ...run.failure!, notes, ...(proof && { proof }) };
+  const failure: RunFailure = { ...withProof(run.failure!, proof), notes };
   return { ...found, run: { ...run, failure }, log: otherLog };
 }
 
@@ -99,7 +99,7 @@ function withRoles(
   return events.map((event) => ({
     ...event,
     ...(event === mark?.step && { breaksRule: true }),
-    ...(findingOf(failure, "story")?.steps.includes(event) && { isOnPath: true }),
+    ...(failure.findings.story?.steps.includes(event) && { isOnPath: true }),
   }));
 }
 
@@ -162,7 +162,7 @@ function withRecording(
     keyEvents: keyEventsOf(withRoles(events, shown), shown.leads),
     ...(recorded && { run: recorded }),
     ...(path && { logsCommand: logsCommand(path) }),
-    ...(!recorded && (failure.plan || steps.length > 0) && { whyNoRun }),
+    ...(!recorded && (failure.context.plan || steps.length > 0) && { whyNoRun }),
     ...(output && { output }),
   };
 }

@@ -1,11 +1,12 @@
 import type { Report, Row, TestReport } from "@raft-stress/report";
+import { nonEmpty } from "@raft-stress/results";
+import { publicFailure } from "@raft-stress/results/convert";
 import { qualificationKinds } from "@raft-stress/results/facts";
 import {
   formatJsonLine,
   type JsonSummary,
   type JsonTest,
   type JsonTestName,
-  publicFailure,
 } from "@raft-stress/results/json";
 import { ownVersion } from "../options/invocation.ts";
 import { caseName, flakyCases } from "../results/cases.ts";
@@ -126,8 +127,6 @@ export function summaryLine(report: Report, ending: ClosingOptions): string {
     })),
   });
 }
-
-export const nonEmpty = <T>(items: readonly T[]) => (items.length > 0 ? items : undefined);
 
 function historyFields(report: HistoryReport): object {
   const { isFirst, isRepeat, isOmitted, changes, returned = [] } = report;

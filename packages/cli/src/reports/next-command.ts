@@ -22,7 +22,8 @@ export function nextCommand(run: FailedRun, failure: RunFailure, leads: readonly
     leads.filter(({ event }) => event !== undefined),
     failure,
   );
-  const hasEnd = outcome !== "timeout" && (failure.event ?? failure.plan) !== undefined;
+  const hasEnd =
+    outcome !== "timeout" && (failure.context.event ?? failure.context.plan) !== undefined;
   if (numbered.length === 0 && !failure.observed && !hasEnd) return;
   return `${logsCommand(log)} ${questionFor(run, failure, numbered)}`;
 }
@@ -34,7 +35,7 @@ export function nextCommand(run: FailedRun, failure: RunFailure, leads: readonly
  */
 function startingAtFailure(leads: readonly Lead[], failure: RunFailure): readonly Lead[] {
   const [first, ...others] = leads;
-  const { id = {}, event } = failure;
+  const [{ id = {} }, { event }] = [failure, failure.context];
   const [line] = locationsOf(id);
   if (first?.basis !== "check" || line === undefined) return leads;
   if (id.check === "thrown" && first.event === event)
@@ -57,19 +58,21 @@ function questionFor({ outcome }: FailedRun, failure: RunFailure, leads: readonl
   }
 
   const [first] = leads;
-  const around = `--around ${first?.event ?? (failure.event || "end")}`;
+  const around = `--around ${first?.event ?? (failure.context.event || "end")}`;
   if (first?.basis === "progress" && !hasCode) return around;
   const isInServer = leads.some(({ server, place }) => (server ?? place) !== undefined);
   if (hasCode && isInServer) return code;
   if (value !== undefined)
     return hasCode ? `${code} --grep ${shellWord(value)}` : `--grep ${shellWord(value)} ${around}`;
-  if (hasStalled || failure.aspect === "progress") return `--state end ${around}`;
-  if (hasCode && failure.server !== undefined) return code;
+  if (hasStalled || (failure.kind === "error" && failure.aspect === "progress"))
+    return `--state end ${around}`;
+  if (hasCode && failure.context.server !== undefined) return code;
   return field === undefined ? around : `--field ${shellWord(field)} ${around}`;
 }
 
 /** Returns the first events of the leads. */
-function codeList(leads: readonly Lead[], { event: last, observed, proof }: RunFailure): string {
+function codeList(leads: readonly Lead[], { context, observed, proof }: RunFailure): string {
+  const last = context.event;
   // A pinned line opens all calls around it, which leaves less room for the first lead. But a
   // helper would be folded, and an event of a plain test may run any amount of code.
   const isInHelper = ({ basis, caller }: Lead) => basis === "dependence" && caller !== undefined;

@@ -1,11 +1,12 @@
 // Points the recorded run of a page at the failure of its cause.
 import { existsSync } from "node:fs";
 import type { RunData } from "@raft-stress/report";
-import type { RunFailure, ShownEvent } from "@raft-stress/results";
+import { isThrown, type RunFailure, type ShownEvent } from "@raft-stress/results";
 import { machineName, splitPlace, type Timeline, type TimelineEntry } from "@raft-stress/timeline";
 
 /** Returns the lines at which a run has failed, such as both accesses of a data race. */
-export function failureLines({ sites = [], place }: RunFailure): RunData["failureLines"] {
+export function failureLines(failure: RunFailure): RunData["failureLines"] {
+  const [{ sites = [] }, place] = [failure, isThrown(failure) ? failure.place : undefined];
   const thrownAt = /^(.+?:\d+)(?::\d+)?(?: \(|$)/.exec(place ?? "")?.[1];
   const lines = [...sites, ...(thrownAt ? [{ role: "at", place: thrownAt }] : [])];
   return lines

@@ -1,7 +1,7 @@
 // The recorded runs that report.html holds.
 import { existsSync, readFileSync } from "node:fs";
 import type { RunData } from "@raft-stress/report";
-import { explainingSteps, findingOf, type RunFailure, type ShownEvent } from "@raft-stress/results";
+import { explainingSteps, type RunFailure, type ShownEvent } from "@raft-stress/results";
 import {
   affordableMargin,
   codeWindows,
@@ -41,7 +41,7 @@ const tooManySteps = "the run has too many steps";
 
 const stepsOf = ({ run: { failure, entries = [] }, leads = [] }: Investigation) => [
   ...explainingSteps(failure),
-  ...(findingOf(failure, "story")?.steps ?? rejectedAnswers(entries, failure?.observed)),
+  ...(failure?.findings.story?.steps ?? rejectedAnswers(entries, failure?.observed)),
   ...leads,
 ];
 

@@ -9,9 +9,10 @@ const maxPlanLines = { shrunk: 20, whole: 10 };
  * failure, and the step that has failed.
  */
 export function abbreviatePlan(failure: RunFailure): readonly string[] {
-  const { plan = [], proof, planFaults = [], planLinesBefore: end = plan.length } = failure;
+  const { context, proof } = failure;
+  const { lines: plan = [], faults: all = [], linesBefore: end = plan.length } = context.plan ?? {};
   if (plan.length <= maxPlanLines[proof ? "shrunk" : "whole"]) return plan;
-  const faults = planFaults.filter((line) => line < end).slice(-3);
+  const faults = all.filter((line) => line < end).slice(-3);
   const start = end - (faults.length > 0 ? 2 : 3);
   const shown = plan.filter((_, i) => i > 0 && i < end && (i >= start || faults.includes(i)));
   const gap = faults.some((line) => line > 0 && line < start - 1)

@@ -3,19 +3,22 @@
 
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
-import { replicaCheck } from "@raft-stress/checks/replicas";
 import { mayBeIdle } from "@raft-stress/go/diagnose";
 import type { ClockKind } from "@raft-stress/harness";
 import {
   explainingSteps,
-  findingOf,
+  invariantOf,
+  isThrown,
+  isViolation,
   type Lead,
+  overlaid,
   type RunComparison,
   type RunFailure,
+  runFailure,
   type ShownEvent,
   type Site,
   shownPath,
-  withFindings,
+  withContext,
 } from "@raft-stress/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { collectLeads } from "../results/collect-leads.ts";
@@ -87,8 +90,9 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   // The first sentence of a stall may be about an event, but the run does not fail in that.
   const inReason = check.all.filter((text) => failure.reason.includes(text));
   const events = eventsOf(failure, leads, inReason);
-  const story = findingOf(failure, "story");
-  const account = findingOf(failure, "explanation") ?? findingOf(failure, "violation") ?? story;
+  const { explanation, story } = failure.findings;
+  const invariant = invariantOf(failure);
+  const account = explanation ?? invariant ?? story;
   const isExplained = account !== undefined && events.length > 0;
   const facts = factsOf(failure, check.all, events);
   const listedLeads = listedLeadsOf(failure, leads);
@@ -101,7 +105,7 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   return {
     run,
     failure,
-    headline: failure.source === undefined ? headline : `${headline} (${failure.source})`,
+    headline: invariant ? `${headline} (${invariant.source})` : headline,
     sentences: [...check.sentences, ...(story ? [story.sentence] : []), ...facts.slice(0, 1)],
     details: facts.slice(1),
     experiments: experimentsOf(failure, hasPointer),
@@ -109,7 +113,7 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
     events,
     mark,
     isExplained,
-    place: placeOf(failure, failure.place && withFullPath(failure.place), events),
+    place: placeOf(failure, withFullPath, events),
     sites: sitesOf(failure, headline, hasPointer || events.length > 0),
     subtests,
     comparison: cause.shortest.comparison,
@@ -144,7 +148,7 @@ function factsOf(
   checkTexts: readonly string[],
   events: readonly ShownEvent[],
 ): readonly string[] {
-  const explanation = findingOf(failure, "explanation");
+  const explanation = failure.findings.explanation;
   const state = relatedState(failure);
   const all = [...(state ? [state.sentence, ...state.facts] : []), ...(explanation?.facts ?? [])];
   const told = [...checkTexts, explanation?.experiment, ...events.map(({ text }) => text)];
@@ -154,7 +158,7 @@ function factsOf(
 /** `hasPointer` says whether the report points somewhere without the experiments. */
 function experimentsOf(failure: RunFailure, hasPointer: boolean): readonly string[] {
   const { proof } = failure;
-  const { experiment } = findingOf(failure, "explanation") ?? {};
+  const { experiment } = failure.findings.explanation ?? {};
   const ofReplay = experiment === undefined ? [] : [experiment];
   if (proof === undefined) return ofReplay;
   const hasResult = proof.lines !== undefined || proof.rate !== undefined;
@@ -186,13 +190,15 @@ function markOf(leads: readonly Lead[], events: readonly ShownEvent[]): ShownCau
 }
 
 function placeOf(
-  { kind, sites = [] }: RunFailure,
-  place: string | undefined,
+  failure: RunFailure,
+  withFullPath: (text: string) => string,
   events: readonly ShownEvent[],
 ): string | undefined {
+  if (!isThrown(failure) || failure.place === undefined) return undefined;
+  const [{ kind, sites = [] }, place] = [failure, withFullPath(failure.place)];
   // For a violation, the last event's location is more precise than that of the enclosing function.
-  if (kind === "violation" && events.at(-1)?.place !== undefined) return undefined;
-  const isShown = [...sites, ...events].some((each) => each.place === place?.split(" (")[0]);
+  if (kind === "invariant" && events.at(-1)?.place !== undefined) return undefined;
+  const isShown = [...sites, ...events].some((each) => each.place === place.split(" (")[0]);
   return isShown ? undefined : place;
 }
 
@@ -211,7 +217,7 @@ function resumeCommand(cause: Cause, failure: RunFailure): string | undefined {
   const { comparison } = cause.shortest;
   const hasBranch = comparison !== undefined && comparison.branches.length > 0;
   const search = !hasBranch && needsSearch(cause, failure) ? failure.proof?.goOn : undefined;
-  return search ?? (findingOf(failure, "explanation") ? undefined : comparison?.resume);
+  return search ?? (failure.findings.explanation ? undefined : comparison?.resume);
 }
 
 /** Ranks the leads of a run for one of its causes. */
@@ -229,8 +235,8 @@ export function leadsOf(run: FailedRun, cause: string): readonly Lead[] {
  * failure has an explanation, unless experiments have shown that it depends on a preemption.
  */
 function needsSearch({ tests }: Cause, failure: RunFailure): boolean {
-  const { proof, plan } = failure;
-  const explanation = findingOf(failure, "explanation");
+  const [{ proof }, { plan }] = [failure, failure.context];
+  const explanation = failure.findings.explanation;
   if (plan !== undefined || (proof?.type !== "unproven" && proof?.type !== "outOfTime"))
     return true;
   return !isFrequent({ tests }) && (proof.needsPreemption === true || !explanation?.steps.length);
@@ -250,18 +256,25 @@ export function failureOf(
   { failure, outcome }: Pick<FailedRun, "failure" | "outcome">,
   cause: string,
 ): RunFailure {
-  if (failure === undefined) return { cause: outcome, reason: outcome };
+  if (failure === undefined) return runFailure({ kind: "other", cause: outcome, reason: outcome });
   const other = failure.further?.find((each) => each.cause === cause);
   if (other === undefined) return failure;
-  if (failure.kind === "violation" || failure.id?.check === replicaCheck) {
+  const proof = other.proof ?? failure.proof;
+  if (isViolation(failure)) {
     // Its other fields describe the violation, and not the run.
-    const { observed, stalls, proof } = failure;
-    return { observed, ...(stalls && { stalls }), ...(proof && { proof }), ...other };
+    const stalls = other.context.stalls ?? failure.context.stalls;
+    const observed = other.observed ?? failure.observed;
+    return withContext({ ...other, observed, proof }, { stalls });
   }
-  const { headline: _, knownBug: __, wholeMessage: ___, ...runFields } = failure;
-  const findings = failure.findings?.filter(({ kind }) => kind !== "story");
-  const own = other.findings ?? [];
-  return withFindings({ ...runFields, excerpt: [], sites: [], ...other, findings }, ...own);
+  const inherited: RunFailure = {
+    ...failure,
+    headline: undefined,
+    wholeMessage: undefined,
+    excerpt: [],
+    sites: [],
+    findings: { ...failure.findings, story: undefined, knownBug: undefined },
+  };
+  return overlaid(inherited, other);
 }
 
 /**

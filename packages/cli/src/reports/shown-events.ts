@@ -1,12 +1,11 @@
 // Merges the steps of a failure's findings into one list of events.
 import {
   explainingSteps,
-  findingOf,
+  invariantOf,
   type Lead,
   type RunFailure,
   type ShownEvent,
   type StateEvidence,
-  violationSteps,
   withStorySteps,
 } from "@raft-stress/results";
 
@@ -15,7 +14,7 @@ const maxBriefEvents = { usual: 3, besideStory: 2 };
 
 /** Returns what the state shows, unless it is a difference that nothing links to the failure. */
 export function relatedState(failure: RunFailure): StateEvidence | undefined {
-  const state = findingOf(failure, "state");
+  const state = failure.findings.state;
   return state?.isUnrelated ? undefined : state;
 }
 
@@ -32,7 +31,7 @@ export function eventsOf(
   checkTexts: readonly string[],
 ): readonly ShownEvent[] {
   const explaining = explainingSteps(failure);
-  const story = findingOf(failure, "story");
+  const story = failure.findings.story;
   const state = relatedState(failure);
   const ofState = state?.steps ?? [];
   const violating = state?.property === undefined ? [] : ofState.slice(-1);
@@ -111,7 +110,7 @@ export function briefEvents(
   failure: RunFailure,
   leads: readonly Lead[],
 ): readonly ShownEvent[] {
-  const ofStory = events.filter((step) => findingOf(failure, "story")?.steps.includes(step));
+  const ofStory = events.filter((step) => failure.findings.story?.steps.includes(step));
   const uncut = [...ofStory, ...events.filter(({ isLogged }) => isLogged)];
   const others = byImportance(events, failure, leads).filter((step) => !uncut.includes(step));
   const room = Math.max(maxBriefEvents.besideStory, maxBriefEvents.usual - ofStory.length);
@@ -127,7 +126,7 @@ function byImportance(
   const state = relatedState(failure);
   const ofState = events.filter((step) => state?.steps.includes(step)).toReversed();
   // These contradict each other in a violation.
-  const ofCheck = violationSteps(failure)
+  const ofCheck = (invariantOf(failure)?.evidence ?? [])
     .toReversed()
     .flatMap(({ event }) => events.findLast((step) => step.event === event) ?? []);
   // After the state has violated an invariant, it matters less how the run went on to fail.

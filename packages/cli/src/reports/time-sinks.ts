@@ -1,4 +1,5 @@
 // Tells the user during the runs that one test, or the runs that hang, take most of the time.
+import { isHang } from "@raft-stress/results";
 import { formatDuration } from "../options/durations.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { formatPercent } from "../results/statistics.ts";
@@ -20,7 +21,7 @@ export class TimeSinks {
     const testMs = (this.#msByTest.get(job.test) ?? 0) + realMs;
     this.#msByTest.set(job.test, testMs);
     this.#totalMs += realMs;
-    const hangs = failure?.kind === "timeout" || failure?.kind === "deadlock";
+    const hangs = isHang(failure);
     if (hangs) {
       this.#hangs.ms += realMs;
       this.#hangs.shortestSeconds = Math.min(this.#hangs.shortestSeconds, seconds);

@@ -1,6 +1,6 @@
 // Collects the part of a report that programs get as data.
 import type { Report, Totals } from "@raft-stress/report";
-import { findingOf, invariantKeys, invariants } from "@raft-stress/results";
+import { invariantKeys, invariants, nonEmpty } from "@raft-stress/results";
 import { type JsonCause, type JsonProof, publicPart } from "@raft-stress/results/json";
 import { isFixable } from "../results/control.ts";
 import { declaredSkips, unreachedGoals, unsupportedTests } from "../results/goals.ts";
@@ -10,7 +10,7 @@ import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import { neededDelayOf, stalledRuns } from "../results/stalls.ts";
 import { type Cause, checkCountsOf, countsByName, type Tally } from "../results/tally.ts";
 import { causeBlock, fixedLines } from "./cause-block.ts";
-import { nonEmpty, testFields } from "./json-lines.ts";
+import { testFields } from "./json-lines.ts";
 
 type CausesAndFix = Pick<Report, "causes" | "fixed">;
 
@@ -42,7 +42,7 @@ function causeFields(report: CausesAndFix, causes: readonly Cause[]): readonly J
     const cause = counted.get(shown.key)!;
     const { text, count, tests, shortest } = cause;
     const { job, failure, log, control, comparison, leads } = shortest;
-    const state = findingOf(failure, "state");
+    const state = failure?.findings.state;
     const command = (name: string) => shown.commands.find(({ label }) => label === name)?.text;
     const fixed = isFixable(cause) ? report.fixed : undefined;
     return {
@@ -77,7 +77,7 @@ function causeFields(report: CausesAndFix, causes: readonly Cause[]): readonly J
 function proofsOf(causes: readonly Cause[]): readonly JsonProof[] {
   return causes.flatMap(({ text, shortest: { job, failure, log } }) => {
     const { test, seed } = job;
-    const { proof, plan } = failure ?? {};
+    const [proof, plan] = [failure?.proof, failure?.context.plan?.lines];
     return proof ? { cause: text, test, seed, log, ...publicPart("proof", proof), plan } : [];
   });
 }

@@ -5,6 +5,7 @@ import {
   type FormerIdentity,
   idVersion,
   type Lead,
+  publicKind,
   type RunComparison,
   retiredIdentities,
 } from "@raft-stress/results";
@@ -35,7 +36,7 @@ export interface CauseCount {
   extraRuns?: Counts | undefined;
   /** The known bugs among these runs. Absent if there is none. */
   readonly diagnoses?: readonly Diagnosis[] | undefined;
-  /** Whether it was a secondary failure in all these runs: see `RunFailure`. */
+  /** Whether it was a secondary failure in all these runs: see `Description`. */
   readonly isSecondary?: boolean | undefined;
   /** Number of runs of the test up to and including its first failure with this cause. */
   readonly firstAt: number;
@@ -79,7 +80,8 @@ export function addContinued(a?: ContinuedRuns, b?: ContinuedRuns): ContinuedRun
 
 /** Reports whether a check of ours has found the cause, and not the test itself. */
 export function isViolation({ cause, shortest: { failure } }: CauseCount): boolean {
-  return (failure?.further?.find((each) => each.cause === cause) ?? failure)?.kind === "violation";
+  const own = failure?.further?.find((each) => each.cause === cause) ?? failure;
+  return publicKind(own) === "violation";
 }
 
 /**
@@ -247,8 +249,8 @@ function runToShow(first: FailedRun, second: FailedRun): FailedRun {
   const logs = ({ log }: FailedRun) => Number(log !== undefined);
   const branches = ({ comparison }: FailedRun) => Math.sign(comparison?.branches.length ?? 0);
   // A cause is a known bug only if all of its runs are.
-  const own = ({ failure }: FailedRun) => Number(failure?.knownBug === undefined);
-  const whole = ({ failure }: FailedRun) => Number(!failure?.isStoppedByFor);
+  const own = ({ failure }: FailedRun) => Number(failure?.findings.knownBug === undefined);
+  const whole = ({ failure }: FailedRun) => Number(!failure?.context.isStoppedByFor);
   const order =
     own(second) - own(first) ||
     whole(second) - whole(first) ||

@@ -1,14 +1,12 @@
 // Collects the leads of a failure: those that it lists, and those that follow from its other
 // findings and from experiments.
 
-import { replicaCheck } from "@raft-stress/checks/replicas";
 import {
   explainingSteps,
-  findingOf,
+  invariantOf,
   type Lead,
   type LeadBasis,
   leadAt,
-  leadsIn,
   type RunComparison,
   type RunFailure,
   type SeparatingBranch,
@@ -26,7 +24,7 @@ export function collectLeads(failure: RunFailure, comparison?: RunComparison): r
     ...stateLeads(failure),
     ...delayLeads(failure),
     ...suspectLeads(failure),
-    ...leadsIn(failure),
+    ...(failure.findings.leads ?? []),
     ...stepLeads(failure),
     // A branch has no event if the run that is shown fails without it.
     ...withEventsFirst(comparison?.branches.map((branch) => branchLead(branch, comparison)) ?? []),
@@ -39,23 +37,22 @@ function withEventsFirst<Each extends Pick<Lead, "event">>(all: readonly Each[])
 
 /** The last write breaks the invariant, and the earlier ones are what it contradicts. */
 function stateLeads(failure: RunFailure): readonly Lead[] {
-  const isNamedField = failure.id?.check === replicaCheck;
-  const writes =
-    findingOf(failure, isNamedField ? "explanation" : "state")?.steps.toReversed() ?? [];
+  const isNamedField = failure.kind === "divergence";
+  const writes = failure.findings[isNamedField ? "explanation" : "state"]?.steps.toReversed() ?? [];
   const basis = isNamedField ? "divergence" : basisOfState(failure);
   return writes.map((write, i) => leadAt(i === 0 ? basis : "guess", write));
 }
 
 function basisOfState(failure: RunFailure): LeadBasis {
-  const state = findingOf(failure, "state");
+  const state = failure.findings.state;
   if (state?.field === undefined) return "violation";
   if (state.isUnrelated) return "guess";
   // If replicas differ after a command, only the story knows which of them went wrong.
-  return state.isAfterLoad === false && findingOf(failure, "story") ? "guess" : "divergence";
+  return state.isAfterLoad === false && failure.findings.story ? "guess" : "divergence";
 }
 
 function delayLeads(failure: RunFailure): readonly Lead[] {
-  const { proof, stalls = [] } = failure;
+  const [{ proof }, { stalls = [] }] = [failure, failure.context];
   const needed = needsNoStalls(failure) ? [] : stalls.filter(({ isNeeded }) => isNeeded);
   const ofStalls = needed.flatMap((stall) => {
     const place = stall.isInLibrary ? stall.callers[0] : stall.place;
@@ -83,7 +80,7 @@ function delayLeads(failure: RunFailure): readonly Lead[] {
 
 /** An explanation makes a fact of each step that a correct Raft would not take. */
 function suspectLeads(failure: RunFailure): readonly Lead[] {
-  const { facts = [], steps = [] } = findingOf(failure, "explanation") ?? {};
+  const { facts = [], steps = [] } = failure.findings.explanation ?? {};
   const marked = steps.filter(({ breaksRule }) => breaksRule);
   const proven = steps.filter(({ isCause }) => isCause);
   const suspects = facts.flatMap((fact) => steps.find(({ text }) => text === fact) ?? []);
@@ -95,7 +92,7 @@ function suspectLeads(failure: RunFailure): readonly Lead[] {
 }
 
 function stepLeads(failure: RunFailure): readonly Lead[] {
-  const { property } = failure;
+  const property = invariantOf(failure)?.property;
   const steps = explainingSteps(failure);
   const [last, ...earlier] = steps.filter(({ isLogged }) => !isLogged).toReversed();
   if (last === undefined) return [];

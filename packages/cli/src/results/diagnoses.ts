@@ -9,7 +9,7 @@ export interface Diagnosis extends KnownBug {
 
 /** Returns undefined unless the failure is a known bug with a name. */
 export function diagnosesOf(failure: RunFailure | undefined): readonly Diagnosis[] | undefined {
-  const bug = failure?.knownBug;
+  const bug = failure?.findings.knownBug;
   return bug?.name === undefined ? undefined : [{ ...bug, name: bug.name, runs: 1 }];
 }
 

@@ -16,7 +16,7 @@ export function importanceOf(cause: Cause): Importance {
   const { failure } = cause.shortest;
   return {
     isNew: cause.standing === "new",
-    isKnownBug: failure?.knownBug !== undefined && failure.cause === cause.text,
+    isKnownBug: failure?.findings.knownBug !== undefined && failure.cause === cause.text,
     needsDelay: needsDelay(cause, failure),
     count: cause.count,
   };

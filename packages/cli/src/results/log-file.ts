@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import type { SimulationIdentity } from "@raft-stress/go";
 import type { RunSettings } from "@raft-stress/harness";
-import type { Checkpoint } from "@raft-stress/results";
+import { type Checkpoint, isHang } from "@raft-stress/results";
 import { firstLineOfLog, formatHeaderFields, headerFields } from "@raft-stress/results/stored";
 import { hexHash } from "@raft-stress/system/hash";
 import { ownVersion, valueText } from "../options/invocation.ts";
@@ -146,7 +146,8 @@ export function formatLogHeader(
     "trace hash": result.traceHash || absent,
     "output hash": outputHashOf(result),
     events: result.events,
-    checkpoint: failure?.hang && formatCheckpoint(failure.hang.recorded),
+    checkpoint:
+      isHang(failure) && failure.hang ? formatCheckpoint(failure.hang.recorded) : undefined,
     load:
       external &&
       `${external.load.toFixed(1)} at its start, ${external.beside} parallel ` +

@@ -21,7 +21,7 @@ export function occurrenceOf(
       anchor: code.anchor,
       ...(code.twins && { twins: code.twins }),
     },
-    exitStatus: isCommand ? failure?.exitStatus : undefined,
+    exitStatus: isCommand ? failure?.context.exitStatus : undefined,
     formerly: formerly.length > 0 ? formerly : undefined,
   };
 }

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { coverageKeys, invariantKeys } from "@raft-stress/results";
+import { liveFailure, storedFailure } from "@raft-stress/results/convert";
 import type { CommandFact } from "@raft-stress/results/facts";
 import {
   formatMergedRuns,
@@ -25,6 +26,7 @@ import { checkReplaceable, internalFile, replaceOwnFile } from "../terminal/own-
 import { otherHolderOf } from "../terminal/process-lock.ts";
 import { parseJson, readText } from "../terminal/text-file.ts";
 import { caseInfo } from "./cases.ts";
+import type { CauseCount } from "./cause-count.ts";
 import { relocated } from "./relocate.ts";
 import { Moments } from "./statistics.ts";
 import {
@@ -220,10 +222,18 @@ function restoreTest(test: TestInfo, record: StoredTest | undefined): TestTally 
     excused,
     ...momentsOf((name) => Object.assign(new Moments(), record.moments[name])),
     largest: { ...largest },
-    causes: new Map(causes.map((cause) => [cause.cause, { ...cause }])),
+    causes: new Map(causes.map((cause) => [cause.cause, restoreCause(cause)])),
     checkCounts: inOrder(invariantKeys, record.checkCounts),
     coverage: inOrder(coverageKeys, record.coverage),
   };
+}
+
+function restoreCause({ shortest: { failure, ...run }, ...cause }: StoredTest["causes"][0]) {
+  return { ...cause, shortest: failure ? { ...run, failure: liveFailure(failure) } : run };
+}
+
+function causeRecord({ shortest: { failure, ...run }, ...cause }: CauseCount) {
+  return { ...cause, shortest: { ...run, failure: failure && storedFailure(failure) } };
 }
 
 function inOrder(keys: readonly string[], counts: StoredTest["coverage"]): number[] {
@@ -299,7 +309,7 @@ export function testRecord(test: TestTally, { next, missing }: RunsBefore): Test
     moments: momentsOf((name) => test[name]),
     histogram: { buckets: [...histogram.buckets] },
     largest,
-    causes: [...causes.values()],
+    causes: [...causes.values()].map(causeRecord),
     ...(test.cases.size > 0 && { cases: [...test.cases.values()].map(caseRecord) }),
     ...(test.unnamedRuns > 0 && { unnamedRuns: test.unnamedRuns }),
     ...(checkCounts.length > 0 && {

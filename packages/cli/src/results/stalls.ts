@@ -11,7 +11,7 @@ export function stallText({ atMs, delayMs, phase, place, callers }: InjectedStal
 }
 
 /** Reports whether experiments have shown that a failure does not need its run's stalls. */
-export function needsNoStalls({ proof, stalls = [] }: RunFailure): boolean {
+export function needsNoStalls({ proof, context: { stalls = [] } }: RunFailure): boolean {
   const areRuledOut = stalls.length > 0 && stalls.every(({ isNeeded }) => isNeeded === false);
   if (proof?.needsNoDelay || areRuledOut) return true;
   return ["noPreemption", "inTurn", "timeOfDay"].includes(proof?.type ?? "");

@@ -1,4 +1,4 @@
-import { formatSeconds, type Job, type NewFailure } from "@raft-stress/results";
+import { formatSeconds, type Job, type NewFailure, runFailure } from "@raft-stress/results";
 import { formatDuration } from "../options/durations.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { Loss } from "./executor.ts";
@@ -37,7 +37,8 @@ export function lostResult(
   timeoutMs: number,
   repeated?: RunResult,
 ): RunResult {
-  const { server, seen } = repeated?.failure ?? {};
+  const stopped = repeated?.failure;
+  const seen = stopped?.kind === "error" ? stopped.seen : undefined;
   const { event: number, virtualMs, stack } = loss;
   const event = seen === undefined ? `event ${number}` : `event ${number} (${seen})`;
   const when = `at ${formatSeconds(virtualMs)} of the test's time`;
@@ -53,15 +54,10 @@ export function lostResult(
     realMs: isTimeout ? timeoutMs : 0,
     events: number,
     traceHash: "",
-    failure: {
-      id: found.id,
-      cause: found.cause,
-      reason,
-      atMs: virtualMs,
-      event: number,
-      ...(server !== undefined && { server }),
-      ...(stack && { stack }),
-    },
+    failure: runFailure(
+      { kind: "other", id: found.id, cause: found.cause, reason, stack: stack || undefined },
+      { atMs: virtualMs, event: number, server: stopped?.context.server },
+    ),
     log: `${repeated?.log ?? ""}${reason}\n${stack === undefined ? "" : `${stack}\n`}`,
   };
 }

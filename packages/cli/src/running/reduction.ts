@@ -1,7 +1,7 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
 import type { SwitchedLine } from "@raft-stress/engine/run/switches";
 import type { SlowLine } from "@raft-stress/engine/run/variation";
-import { type Proof, type RunFailure, storedCauses } from "@raft-stress/results";
+import { type Proof, type RunContext, storedCauses } from "@raft-stress/results";
 import type { EventWindow, SourceRow, Timeline } from "@raft-stress/timeline";
 import type { ControlRun } from "../results/cause-count.ts";
 import type { RunResult } from "../results/run-result.ts";
@@ -94,7 +94,7 @@ type ReducedRun =
   | {
       readonly type: "unrecorded";
       readonly proof?: Proof | undefined;
-      readonly stalls?: RunFailure["stalls"];
+      readonly stalls?: RunContext["stalls"];
     }
   /** The seed no longer reproduces this failure. With --resume, it may come from older code. */
   | {

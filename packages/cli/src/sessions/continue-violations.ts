@@ -1,5 +1,5 @@
 // Lets some runs of a lab go on past their violations, to learn whether `go test` would fail them.
-import { invariants } from "@raft-stress/results";
+import { invariantOf, invariants } from "@raft-stress/results";
 import { addContinued, type CauseCount, hasEndedRuns } from "../results/cause-count.ts";
 import type { TestTally } from "../results/tally.ts";
 import type { Budget } from "../running/budget.ts";
@@ -36,7 +36,8 @@ export async function continueViolations(command: Command, budget: Budget): Prom
 }
 
 const canContinue = (found: CauseCount) =>
-  hasEndedRuns(found) && found.shortest.failure?.property !== invariants.eventStorm.name;
+  hasEndedRuns(found) &&
+  invariantOf(found.shortest.failure)?.property !== invariants.eventStorm.name;
 
 function jobsOf(violations: readonly { readonly row: TestTally; readonly found: CauseCount }[]) {
   const jobs = [];

@@ -1,4 +1,11 @@
-import { findingOf, type Proof, withFindings } from "@raft-stress/results";
+import {
+  type Proof,
+  withContext,
+  withDescription,
+  withFindings,
+  withNotes,
+  withProof,
+} from "@raft-stress/results";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import { failureOf, leadsOf } from "../reports/shown-cause.ts";
 import { isFrequent } from "../results/importance.ts";
@@ -90,7 +97,9 @@ class Explainer {
     // Without a time limit, shrinking every cause could take much longer than finding it.
     const shrinksAllPlans = this.#command.session.options.for !== undefined && !isHurried;
     const others = causes.slice(explainedCauses);
-    const withPlans = shrinksAllPlans ? others.filter((it) => it.shortest.failure?.plan) : [];
+    const withPlans = shrinksAllPlans
+      ? others.filter((it) => it.shortest.failure?.context.plan)
+      : [];
     const isOpen = (later: readonly Cause[]) => later.some(({ key }) => !this.#latest.has(key));
     for (const [i, cause] of shown.entries()) {
       if (deadlines.repetitions.aborted) return;
@@ -126,8 +135,8 @@ class Explainer {
     let search = searches.part(1 / 2);
     for (const [rank, original] of causes.entries()) {
       const cause = this.#latest.get(original.key) ?? original;
-      const { proof, plan } = cause.shortest.failure ?? {};
-      if (proof?.rate !== undefined || plan !== undefined || search.isOver) continue;
+      const { proof, context } = cause.shortest.failure ?? {};
+      if (proof?.rate !== undefined || context?.plan !== undefined || search.isOver) continue;
       const { reduction } = await this.#reduce(cause, rank, search, lines);
       if (reduction.type === "recorded") search = searches.part(1 / 2);
     }
@@ -179,7 +188,7 @@ class Explainer {
       // A run may have several causes, and each has its own leads.
       const ofCause = { ...investigation.run, failure: failureOf(investigation.run, cause.text) };
       const shown = { ...investigation, run: ofCause, leads };
-      const hasResume = comparison?.resume !== undefined && !findingOf(failure, "explanation");
+      const hasResume = comparison?.resume !== undefined && !failure?.findings.explanation;
       const page = await prepareRecording(this.#command, shown, deadlines, hasResume);
       if (page === undefined) continue;
       const { run, withEvents } = await withRecording(
@@ -218,21 +227,18 @@ async function withRecording(
 ) {
   const { otherLog, note } = page;
   const own = shown.failure!;
-  const { proof, notes = [] } = own;
-  const { sites } = page.run.failure!;
+  const { proof } = own;
+  const { sites, findings } = page.run.failure!;
+  const noted = withNotes(withFindings(own, { state: findings.state }), note ? [note] : []);
   const other = otherLog === undefined ? undefined : failedRun(page.run, otherLog);
   const run = {
     ...shown,
-    failure: {
-      ...withFindings(own, findingOf(page.run.failure, "state")),
-      ...(sites && !other && { sites }),
-      ...(note && { notes: [...notes, note] }),
-    },
+    failure: withDescription(noted, { sites: other ? undefined : sites }),
     comparison: other && comparing ? await comparing.shownIn(other) : shown.comparison,
     recorded: otherLog === undefined ? undefined : { log: otherLog },
   };
   const ofPage = proof && (otherLog === undefined ? proof : withoutEvents(proof));
-  const failure = { ...page.run.failure!, ...(ofPage && { proof: ofPage }) };
+  const failure = withProof(page.run.failure!, ofPage);
   return { run, withEvents: { ...run, failure } };
 }
 
@@ -245,7 +251,7 @@ function withoutEvents(proof: Proof): Proof {
 /** Says that shrinking plans begins. It may take minutes, in which the user can read the logs. */
 function announce(causes: readonly Cause[], { options, output, request }: Session): void {
   const isRepetition = options.plan || options.slowLines || request.replayedLog;
-  const hasPlans = causes.some(({ shortest }) => shortest.failure?.plan);
+  const hasPlans = causes.some(({ shortest }) => shortest.failure?.context.plan);
   if (!hasPlans || isRepetition || options.quiet || options.explainBudget === 0) return;
   output.notify(
     "raft-stress: all runs have finished; shrinking the failures (Ctrl-C skips it) ...",
@@ -258,7 +264,7 @@ function reducedRun(reduction: Reduction, run: FailedRun): FailedRun {
   if (failure === undefined) return run;
   if (reduction.type === "unrecorded") {
     const { proof, stalls } = reduction;
-    return { ...run, failure: { ...failure, ...(proof && { proof }), ...(stalls && { stalls }) } };
+    return { ...run, failure: withProof(withContext(failure, { stalls }), proof) };
   }
   const note = reduction.isInexact
     ? "its seed did not fail again: the run depends on real time, as with an external program"

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { RunFailure } from "@raft-stress/results";
 import { idWithoutLines } from "@raft-stress/results";
+import type { JsonFailure } from "@raft-stress/results/json";
 import { execa } from "execa";
 import type { Counts } from "../results/significance.ts";
 import type { SessionRequest } from "../running/request.ts";
@@ -72,16 +72,12 @@ export async function measure(
   }
 }
 
-type FailureFields = Pick<RunFailure, "id" | "cause" | "exitStatus"> & {
-  readonly further?: readonly FailureFields[];
-};
-
-interface RunLine extends FailureFields {
+interface RunLine extends JsonFailure {
   readonly type: string;
   readonly test: string;
   readonly iteration: number;
   readonly outcome: string;
-  readonly failedCases?: readonly (FailureFields & { readonly test: string })[];
+  readonly failedCases?: readonly (JsonFailure & { readonly test: string })[];
 }
 
 function resultsIn(text: string): MeasuredResults {
@@ -101,7 +97,7 @@ function resultsIn(text: string): MeasuredResults {
   return results;
 }
 
-function failuresOf(failure: FailureFields, label: string): MeasuredFailure[] {
+function failuresOf(failure: JsonFailure, label: string): MeasuredFailure[] {
   return [failure, ...(failure.further ?? [])].map(({ id = {}, cause, exitStatus }) => ({
     key: JSON.stringify([label, idWithoutLines(id), exitStatus]),
     text: label + cause,

@@ -1,7 +1,7 @@
 // Tests examples/existing and variants of it: one-way messages, files and the adapter together.
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { coverageKeys, findingOf } from "@raft-stress/results";
+import { coverageKeys, invariantOf } from "@raft-stress/results";
 import { expect, it } from "vitest";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { newDirectory } from "../support/command.ts";
@@ -86,9 +86,9 @@ it.each(Object.entries(transports))("counts, checks and explains %s", async (_, 
   expect(correct!.failure).toBeUndefined();
   expect(correct!.coverage![coverageKeys.indexOf("unreadableMessages")]).toBe(0);
   const [unsafe] = await run([...edits, unawaitedVote], "TestInitialElection2A");
-  expect(unsafe!.failure?.property).toBe("Write-Ahead Rule");
+  expect(invariantOf(unsafe!.failure)?.property).toBe("Write-Ahead Rule");
   const [stuck] = await run([...edits, neverBacksUp], "TestRejoin2B");
-  expect(findingOf(stuck!.failure, "explanation")?.sentence).toMatch(
+  expect(stuck!.failure?.findings.explanation?.sentence).toMatch(
     /^S\d rejects AppendEntries from S\d/,
   );
 });
@@ -102,7 +102,7 @@ it("explains an election, although the replies to a leader fit several requests"
     "const isUpToDate = request.lastLogIndex < store.lastIndex ? false : ",
   ];
   const [stuck] = await run([ignoresHeartbeats, needsLongerLog], "TestRejoin2B");
-  expect(findingOf(stuck!.failure, "explanation")?.sentence).toMatch(
+  expect(stuck!.failure?.findings.explanation?.sentence).toMatch(
     /refused S\d's RequestVote of term \d+, although it had neither granted nor requested/,
   );
 });
@@ -123,7 +123,7 @@ it("translates and answers the calls that servers make while they start or resta
 it("claims nothing about unreadable messages", async () => {
   const [count, stuck] = await run([...binary, neverBacksUp], "TestCount2B", "TestRejoin2B");
   expect(count!.failure).toBeUndefined();
-  expect(findingOf(stuck!.failure, "explanation")?.sentence).toContain("could not be read");
+  expect(stuck!.failure?.findings.explanation?.sentence).toContain("could not be read");
 });
 
 it("does not take a line in a log file for a persisted vote", async () => {
@@ -173,7 +173,7 @@ it.each([0, 1])(
 it("finds a file that is rewritten in place", async () => {
   const inPlace: Edit = ["store.ts", "await writeFile(", "return writeFile(file, text); ("];
   const [result] = await run([inPlace], "TestCrashesAtSaves2X");
-  expect(findingOf(result!.failure, "explanation")?.facts.join()).toContain(
+  expect(result!.failure?.findings.explanation?.facts.join()).toContain(
     "emptied data/vote.json (its last write before its crash)",
   );
 });

@@ -1,7 +1,7 @@
 import { type IterationResult, labTests } from "@raft-stress/harness";
 import { beforeAll, describe, expect, it } from "vitest";
 import { sample } from "../../../../scripts/test-parameters.mjs";
-import { byKind } from "../../../results/test/findings.ts";
+import { flat } from "../../../results/test/flat-failure.ts";
 import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { failures, fileOf, identity, jobsOf, jobsOfAllTests, runAll } from "../support/rafts.ts";
@@ -82,7 +82,7 @@ it("the fault of lab-style-buggy is found in the run that the docs describe", as
   const found = { test: "TestFigure8Unreliable2C", iteration: 0, seed: "f1de82285ab611df" };
   const [figure8, ...others] = await runAll(raft, [found, ...jobsOfAllTests([1])]);
   expect(figure8).toMatchObject({ outcome: "fail", failure: { property: "Election Quorum" } });
-  const { reason, evidence } = byKind(figure8!.failure!);
+  const { reason, evidence } = flat(figure8!.failure!);
   expect(reason).toBe(
     "Election Quorum: S4 leads term 40 with the votes of 2 of 5 servers (S1, S4)",
   );

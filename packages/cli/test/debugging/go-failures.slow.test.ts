@@ -1,11 +1,12 @@
 // Tests what `logs` says about the failures of a Go lab, and that it agrees with their reports.
+
 import type { ShownEvent } from "@raft-stress/results";
 import { withStorySteps } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { engines, sample } from "../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
-import type { PublicFailure } from "../../../results/test/findings.ts";
+import type { PublicFailure } from "../../../results/test/flat-failure.ts";
 import { newDirectory, runLines } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 

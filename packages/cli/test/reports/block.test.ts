@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { withPlan } from "../../../go/src/plan-failure.ts";
 import { clusterLanguage } from "../../../go/src/servers/steps.ts";
 import { anyCause } from "../../../go/src/verdict/any-cause.ts";
-import { having } from "../../../results/test/findings.ts";
+import { type FlatFailure, failureWith } from "../../../results/test/flat-failure.ts";
 import { causeBlock } from "../../src/reports/cause-block.ts";
 import { reportOf } from "../../src/reports/report.ts";
 import { causesOf, count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
@@ -19,7 +19,10 @@ import {
 import { ending, finished, someTests } from "../support/tests.ts";
 
 /** Each failure is a run, and each is longer than the one before. */
-function tallyOf(failures: readonly Partial<RunFailure>[], checkCounts?: readonly number[]): Tally {
+function tallyOf(
+  failures: readonly (FlatFailure | RunFailure)[],
+  checkCounts?: readonly number[],
+): Tally {
   const tally = emptyTally(someTests.slice(0, 1));
   for (const [i, failure] of failures.entries()) {
     const run = finished({ outcome: "fail", iteration: i, events: 100 + i, failure });
@@ -39,7 +42,7 @@ it("a brief block has one finding and three events, names one log, and prefers o
   const explanation = { sentence: "S0 forgot its vote.", facts: ["a", "b", "c"], steps };
   const tally = emptyTally(someTests.slice(0, 1));
   for (const iteration of [0, 1]) {
-    const run = finished({ outcome: "fail", iteration, failure: having({ explanation }) });
+    const run = finished({ outcome: "fail", iteration, failure: { explanation } });
     count(tally, { ...run, log: `${iteration}.log` });
   }
   const brief = firstBlock(tally, ending, true);
@@ -81,7 +84,7 @@ it("a brief block keeps how a result became wrong, and both executions of a dupl
   }));
   const explanation = { sentence: "wrong", facts: ["occurs twice", "committed twice"], steps };
   const leads = [steps[11]!, steps[0]!].map((step) => ({ ...step, basis: "dependence" }) as const);
-  const tally = tallyOf([having({ explanation, leads })]);
+  const tally = tallyOf([{ explanation, leads }]);
   expect(firstBlock(tally, ending, true).join()).toMatch(/occurs twice.*step 0 .*step 11 /);
 });
 
@@ -107,7 +110,7 @@ it("a block has at most 100 columns in a pipe, and few lines, whatever its texts
   const explanation = fc.record({ sentence: text, facts: fc.array(text), steps: fc.array(step) });
   fc.assert(
     fc.property(text, explanation, (cause, explanation) => {
-      const tally = tallyOf([{ cause, reason: cause, ...having({ explanation }) }]);
+      const tally = tallyOf([{ cause, reason: cause, explanation }]);
       const lines = closingLines(tally, ending, createPaints(false));
       expect(lines.filter(({ length }) => length > 100)).toEqual([]);
       const evidence = lines.filter((line) => /^ {2}(?:- | *#\d)/.test(line));
@@ -157,9 +160,7 @@ it("the servers of groups have their own lanes", () => {
     { event: 1, atMs: 0, group: 1, server: 0, text: "first" },
     { event: 2, atMs: 0, group: 2, server: 0, from: 1, text: "second" },
   ];
-  expect(
-    blocksOf(tallyOf([having({ explanation: { sentence: "s", facts: [], steps } })]))[0],
-  ).toContain(`
+  expect(blocksOf(tallyOf([{ explanation: { sentence: "s", facts: [], steps } }]))[0]).toContain(`
               1:S0 2:S0 2:S1
   #1 0.000 s  ●    │    │    first
   #2 0.000 s  │    ●◀───┤    second
@@ -206,16 +207,14 @@ it("a long plan keeps its fault among the clients' steps", () => {
   const steps = plan
     .split(" ")
     .map((step, position) => ({ position, atMs: position, values: step.split(":").slice(1) }));
-  const verdict = { outcome: "fail", failure: { cause: "exit", reason: "exit" } } as const;
+  const verdict = { outcome: "fail", failure: failureWith({ cause: "exit" }) } as const;
   const { failure } = withPlan(clusterLanguage, verdict, plan, { steps, notes: [] });
   expect(blocksOf(tallyOf([failure!]))[0]).toMatch(/all steps\)\n +0.017 s {2}kill S2/);
 });
 
 it("the events of a run that was stopped have no numbers", () => {
   const steps = [{ event: 0, atMs: 900, text: "S0 began to wait" }];
-  const [block] = blocksOf(
-    tallyOf([having({ explanation: { sentence: "late", facts: [], steps } })]),
-  );
+  const [block] = blocksOf(tallyOf([{ explanation: { sentence: "late", facts: [], steps } }]));
   expect(block).toMatch(/^ +0.900 s {2}S0 began to wait/m);
 });
 

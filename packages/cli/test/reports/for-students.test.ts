@@ -1,10 +1,10 @@
 // Remarks that help to read the failures and the slow runs of a lab.
 
 import type { GoRun } from "@raft-stress/go";
-import type { Proof, RunFailure } from "@raft-stress/results";
+import type { Proof } from "@raft-stress/results";
 import { Facts } from "@raft-stress/results/facts";
 import { describe, expect, it } from "vitest";
-import { having } from "../../../results/test/findings.ts";
+import { failureWith } from "../../../results/test/flat-failure.ts";
 import type { ClosingOptions } from "../../src/reports/closing-options.ts";
 import { longRunLimit, longRunLines } from "../../src/reports/long-runs.ts";
 import { remarks } from "../../src/reports/remarks.ts";
@@ -22,14 +22,9 @@ function tallyOf(runs: readonly (readonly string[])[], passes = 0, proof?: Proof
   for (const [i, places] of runs.entries()) {
     const steps = places.map((place, event) => ({ event, atMs: 0, text: `at ${place}`, place }));
     const explanation = { sentence: "no leader", facts: [], steps };
-    const failure: RunFailure = {
-      cause: "no leader",
-      reason: "no leader",
-      ...having({ explanation }),
-    };
+    const failure = failureWith({ cause: "no leader", explanation, proof });
     const result = { ...run.result, outcome: "fail", events: 100 + i } as const;
-    const own = { ...failure, ...(proof && { proof }) };
-    count(tally, { ...run, result: { ...result, failure: own }, log: `out/${i}.log` });
+    count(tally, { ...run, result: { ...result, failure }, log: `out/${i}.log` });
   }
   for (let i = 0; i < passes; i++) count(tally, run);
   return tally;

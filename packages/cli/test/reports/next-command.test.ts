@@ -1,6 +1,6 @@
-import type { RunFailure, ShownEvent } from "@raft-stress/results";
+import type { ShownEvent } from "@raft-stress/results";
 import { expect, it } from "vitest";
-import { having } from "../../../results/test/findings.ts";
+import { type FlatFailure, failureWith } from "../../../results/test/flat-failure.ts";
 import { shellWord } from "../../src/options/shell.ts";
 import { nextCommand } from "../../src/reports/next-command.ts";
 import { leadsOf } from "../../src/reports/shown-cause.ts";
@@ -10,9 +10,9 @@ const step = (event: number, server?: number, more = {}) =>
   ({ event, atMs: 0, text: "", server, ...more }) as ShownEvent;
 const write = (place: string, source: string) => ({ sites: [{ role: "write", place, source }] });
 
-function question(more: Partial<RunFailure>, steps: ShownEvent[] = [], ofRun = {}) {
+function question(more: FlatFailure, steps: ShownEvent[] = [], ofRun = {}) {
   const run = { outcome: "fail", length: 99, log: "a.log", ...ofRun } as FailedRun;
-  const failure = { cause: "", reason: "", ...having({ evidence: steps }), ...more };
+  const failure = failureWith({ ...(steps.length > 0 && { evidence: steps }), ...more });
   const shown = { ...run, failure };
   return nextCommand(shown, failure, leadsOf(shown, ""))?.replace(/.*a\.log /, "");
 }
@@ -38,9 +38,7 @@ it("asks for the code of the first three leads", () => {
 it("asks for every branch that the report lists", () => {
   const bases = ["correlation", "experiment", "dependence", "correlation", "dependence"];
   const leads = bases.map((basis, i) => ({ basis, text: "", event: i + 1, place: `a.go:${i}` }));
-  expect(
-    question({ observed: { isPlainTest: true }, findings: [{ kind: "leads", leads }] } as never),
-  ).toMatch(/,4@a.go:3['"]?$/);
+  expect(question({ observed: { isPlainTest: true }, leads } as never)).toMatch(/,4@a.go:3['"]?$/);
 });
 
 it("opens at the line that threw, or that waits for its own lock", () => {
@@ -69,12 +67,10 @@ it("begins with the marked step, then a proven one, then the place where progres
     step(9, 0, { place: "a.go:9" }),
   ];
   const explanation = { sentence: "", facts: [], steps };
-  expect(question({ observed, ...having({ explanation, leads: [lost] }) })).toBe(
+  expect(question({ observed, explanation, leads: [lost] })).toBe(
     `--code ${shellWord("5@a.go:5,3,2")}`,
   );
-  expect(question({ observed: { isStall: true }, ...having({ leads: [lost] }) })).toBe(
-    "--around 2",
-  );
+  expect(question({ observed: { isStall: true }, leads: [lost] })).toBe("--around 2");
 });
 
 it("asks for the state of a plain test only if it hangs", () => {

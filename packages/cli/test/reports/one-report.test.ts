@@ -1,24 +1,17 @@
 // What a report points to, what it leaves out, and which causes share one report.
 
 import { type ReplicaComparison, withReplicaEvidence } from "@raft-stress/checks/replicas";
-import {
-  type FailureFinding,
-  type RunFailure,
-  type ShownEvent,
-  type StateEvidence,
-  withFindings,
-  withLeads,
-} from "@raft-stress/results";
+import type { RunFailure, ShownEvent, StateEvidence } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { anyCause } from "../../../go/src/verdict/any-cause.ts";
-import { byKind, having } from "../../../results/test/findings.ts";
+import { type FlatFailure, failureWith, flat } from "../../../results/test/flat-failure.ts";
 import { reportOf as decide } from "../../src/reports/report.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { createPaints } from "../../src/terminal/output.ts";
 import { causeLines, markdownSummary, summaryLine } from "../support/outputs.ts";
 import { ending, finished, someTests } from "../support/tests.ts";
 
-function tallyOf(...failures: readonly Partial<RunFailure>[]) {
+function tallyOf(...failures: readonly (FlatFailure | RunFailure)[]) {
   const tally = emptyTally(someTests.slice(0, 1));
   for (const [iteration, failure] of failures.entries()) {
     const run = finished({ outcome: "fail", iteration, events: 100 + iteration, failure });
@@ -27,7 +20,7 @@ function tallyOf(...failures: readonly Partial<RunFailure>[]) {
   return tally;
 }
 
-const reportOf = (...failures: readonly Partial<RunFailure>[]) =>
+const reportOf = (...failures: readonly (FlatFailure | RunFailure)[]) =>
   causeLines(tallyOf(...failures), ending, createPaints(false)).join("\n");
 
 const step = (event: number, text: string, more: Partial<ShownEvent> = {}): ShownEvent => ({
@@ -40,13 +33,12 @@ const step = (event: number, text: string, more: Partial<ShownEvent> = {}): Show
 });
 
 const explained = (...steps: ShownEvent[]) => ({
-  ...having({ explanation: { sentence: "the check failed.", facts: [], steps } }),
+  explanation: { sentence: "the check failed.", facts: [], steps },
   observed: { hasCode: true },
 });
 
 const truncation = step(5, "S0 deleted entry 3", { action: { kind: "set", part: "log" } });
-const violation: FailureFinding & { kind: "state" } = {
-  kind: "state",
+const violation: StateEvidence = {
   sentence: "The state first violates Log Truncation",
   property: "Log Truncation",
   facts: [],
@@ -60,7 +52,7 @@ describe("the list of events", () => {
       step(2, "S0 was elected"),
       step(9, "S0 applied"),
     );
-    const report = reportOf(withFindings(failure, violation));
+    const report = reportOf({ ...failure, state: violation });
     expect(report).toMatch(/^ {2}> #5 0.005 s {2}S0 deleted entry 3 +raft.go:5\n {4}#9 /m);
     expect(report).not.toContain("rf.log");
     expect(report).toMatch(/next: .* --code .?5@raft.go:5/);
@@ -69,7 +61,7 @@ describe("the list of events", () => {
   it("marks no step that is only suspected, and lists no lead without evidence", () => {
     const suspect = step(2, "S0 set rf.votedFor");
     const leads = [{ ...suspect, basis: "dependence" }] as const;
-    const tally = tallyOf(withLeads(explained(suspect, step(9, "S0 voted")), leads));
+    const tally = tallyOf({ ...explained(suspect, step(9, "S0 voted")), leads });
     const report = causeLines(tally, ending, createPaints(false)).join("\n");
     expect(report).toContain("S0 set rf.votedFor");
     expect(report).not.toMatch(/lead|^ {2}>/m);
@@ -83,7 +75,7 @@ describe("the list of events", () => {
 
   it("of a plain test has what its slice found, unless a line is proven", () => {
     const leads = [{ ...step(4, "g8 wrote n = 1"), basis: "dependence" }] as const;
-    const failure = { observed: { isPlainTest: true }, ...having({ leads }) };
+    const failure = { observed: { isPlainTest: true }, leads };
     expect(reportOf(failure)).toMatch(/#4 0.004 s {2}g8 wrote n = 1/);
     const proof = { sentence: "it is late", lines: [{ place: "a.go:1", text: "" }], command: "" };
     expect(reportOf({ ...failure, proof })).toMatch(/it is late\n {2}lead 1: a.go:1\n {2}log:/);
@@ -118,21 +110,17 @@ describe("a difference between replicas", () => {
     findings,
     compared: ["KV.writes", "KV.data"],
   } as unknown as ReplicaComparison;
-  const mentioned = (failure: Partial<RunFailure>, hasAsked = false) => {
-    const compared = withReplicaEvidence(
-      { cause: "", reason: "", ...failure },
-      comparison,
-      hasAsked,
-    );
+  const mentioned = (failure: FlatFailure, hasAsked = false) => {
+    const compared = withReplicaEvidence(failureWith(failure), comparison, hasAsked);
     return /(\S+) differs/.exec(reportOf(compared))?.[1];
   };
 
   it("is not mentioned beside a story if it is a single value that was only read", () => {
     const finding = { ...findings[0]!, isAfterLoad: false };
     const story = { sentence: "it took effect twice", steps: [], event: 1 };
-    const failure: RunFailure = { cause: "", reason: "", ...having({ story }) };
+    const failure = failureWith({ story });
     const alone = { ...comparison, findings: [finding], compared: ["KV.writes"] };
-    const { state } = byKind(withReplicaEvidence(failure, alone, false));
+    const { state } = flat(withReplicaEvidence(failure, alone, false));
     expect(state?.isUnrelated).toBe(true);
   });
 
@@ -144,7 +132,7 @@ describe("a difference between replicas", () => {
 
   it("is always mentioned if the user has asked, and always in JSON", () => {
     expect(mentioned({ aspect: "progress" }, true)).toBe("KV.writes");
-    const failure = { cause: "", reason: "", aspect: "progress" } as const;
+    const failure = failureWith({ aspect: "progress" });
     const tally = tallyOf(withReplicaEvidence(failure, comparison, false));
     const [cause] = JSON.parse(summaryLine(tally, ending)).causes;
     expect(cause.state).toMatchObject({ field: "KV.writes", isUnrelated: true });
@@ -180,7 +168,8 @@ describe("one report", () => {
   it("has all causes that begin with one write, and the violation itself first", () => {
     const symptom = (cause: string) => ({
       cause,
-      ...withFindings(explained(step(9, cause)), violation),
+      ...explained(step(9, cause)),
+      state: violation,
     });
     const root = { cause: "truncated", property: "Log Truncation", ...explained(truncation) };
     const report = reportOf(
@@ -190,7 +179,7 @@ describe("one report", () => {
       root,
       symptom("stale"),
     );
-    expect(report.match(/^\S.*/gm)).toEqual(["truncated", "other"]);
+    expect(report.match(/^\S.*/gm)).toEqual(["truncated (Figure 2)", "other"]);
     expect(report).toMatch(
       /raft.go:5 comes before 2 more failures:\n +- lost \[2 runs\]\n +- stale/,
     );
@@ -198,19 +187,17 @@ describe("one report", () => {
 
   it("has a violation that a message has shown, if the state had it at the same write", () => {
     const sent = { cause: "sent", property: "Log Truncation", ...explained(step(9, "S0 sent")) };
-    const symptom = { cause: "lost", ...withFindings(explained(step(9, "lost")), violation) };
-    const report = reportOf(symptom, withFindings(sent, { kind: "write", steps: [truncation] }));
-    expect(report.match(/^\S.*/gm)).toEqual(["sent"]);
+    const symptom = { cause: "lost", ...explained(step(9, "lost")), state: violation };
+    const report = reportOf(symptom, { ...sent, write: truncation });
+    expect(report.match(/^\S.*/gm)).toEqual(["sent (Figure 2)"]);
     expect(reportOf(symptom, sent)).not.toContain("also:");
   });
 
   it("does not join the writes that one helper makes for different callers", () => {
     const from = (caller: string) => ({
       cause: caller,
-      ...withFindings(explained(step(9, "applied")), {
-        ...violation,
-        steps: [{ ...truncation, caller }],
-      }),
+      ...explained(step(9, "applied")),
+      state: { ...violation, steps: [{ ...truncation, caller }] },
     });
     expect(reportOf(from("a.go:1"), from("a.go:2"))).not.toContain("also:");
     expect(reportOf(from("a.go:1"), { ...from("a.go:1"), cause: "other" })).toContain("also:");
@@ -218,7 +205,7 @@ describe("one report", () => {
 });
 
 describe("the order of causes", () => {
-  const runs = (times: number, failure: Partial<RunFailure>) => Array(times).fill(failure);
+  const runs = (times: number, failure: FlatFailure) => Array(times).fill(failure);
   const headlines = (tally: Tally) => decide(tally, ending).causes.map((it) => it.headline);
   const countOf = (tally: Tally, cause: string) => tally.tests[0]!.causes.get(cause)!;
   const proven = (cause: string, place: string) => {

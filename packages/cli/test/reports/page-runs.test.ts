@@ -1,5 +1,6 @@
 import { firstClient, textOf } from "@raft-stress/timeline";
 import { expect, it } from "vitest";
+import { failureWith } from "../../../results/test/flat-failure.ts";
 import { failureLines, withOwnFailure } from "../../src/reports/page-failure.ts";
 import { landmarkEvents } from "../../src/reports/page-runs.ts";
 
@@ -44,10 +45,10 @@ it("ends the run of a further data race with that race, at its lines", () => {
     { role: "write", place },
     { role: "read", place: "no-such-file.go:1" },
   ];
-  const race = { kind: "race", cause: "second", reason: "second", sites } as const;
+  const race = failureWith({ kind: "race", cause: "second", sites });
   const entries = [{ event: 5, atMs: 5, server: -1, topic: "FAIL", content: "first" }];
   expect(withOwnFailure(entries, race).map((it) => textOf(it))).toEqual(["second"]);
   expect(failureLines(race)).toEqual([{ label: "write", place }]);
-  const thrown = { cause: "", reason: "", place: `${place}:10 (Object.run)` };
+  const thrown = failureWith({ place: `${place}:10 (Object.run)` });
   expect(failureLines(thrown)).toEqual([{ label: "at", place }]);
 });

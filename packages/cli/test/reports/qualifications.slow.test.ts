@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { coverageKeys } from "@raft-stress/results";
 import type { CommandFact, QualificationKind } from "@raft-stress/results/facts";
 import { describe, expect, it } from "vitest";
+import { failureWith } from "../../../results/test/flat-failure.ts";
 import { ResultReader } from "../../src/api/results.ts";
 import { type ReportParts, reportData } from "../../src/reports/html.ts";
 import { remarks } from "../../src/reports/remarks.ts";
@@ -27,7 +28,7 @@ import { fileOf } from "../support/rafts.ts";
 import { ending, finished, someTests } from "../support/tests.ts";
 
 const fact = (given: CommandFact) => ({ facts: [given] });
-const retried = { cause: "late", reason: "late" };
+const retried = failureWith({ cause: "late" });
 
 /** For each kind: a run that has it, a part of its text, and the status with --strict. */
 const examples: Record<QualificationKind, [Partial<RunResult>, string, number]> = {

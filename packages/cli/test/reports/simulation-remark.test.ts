@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { failureWith } from "../../../results/test/flat-failure.ts";
 import { simulationRemark } from "../../src/reports/simulation-remark.ts";
 import { proofOf } from "../../src/subjects/go/shrinking/finding.ts";
 
@@ -16,7 +17,7 @@ function reproducedWith(delaysMs: readonly number[]) {
     rate: { failed: 20, runs: 20 },
     control: { failed: 0, runs: 20 },
   } as never);
-  return { failure: { stalls, proof } } as never;
+  return { failure: failureWith({ stalls, proof } as never) } as never;
 }
 
 const sentenceFor = (shown: never) => simulationRemark(cause, shown)?.sentence;
@@ -31,8 +32,8 @@ it("gives the least delay with which any experiment has failed", () => {
 });
 
 it("says that no delay is needed if the run also fails without its stalls", () => {
-  const shown = { failure: { stalls: [{ ...stalls[0], isNeeded: false }] } } as never;
-  expect(sentenceFor(shown)).toContain("no injected delay");
+  const failure = failureWith({ stalls: [{ ...stalls[0], isNeeded: false }] } as never);
+  expect(sentenceFor({ failure } as never)).toContain("no injected delay");
 });
 
 it("says nothing about delay that was not measured", () => {
@@ -43,6 +44,7 @@ it("says nothing about delay that was not measured", () => {
 it("does not doubt the simulation if the control runs of an experiment have passed in it", () => {
   const shortest = { control: { outcome: "pass", command: "real" } };
   const alwaysFailed = { count: 8, tests: [], shortest } as never;
-  expect(simulationRemark(alwaysFailed, { failure: {} } as never)?.sentence).toContain("at fault");
+  const unproven = { failure: failureWith({}) } as never;
+  expect(simulationRemark(alwaysFailed, unproven)?.sentence).toContain("at fault");
   expect(simulationRemark(alwaysFailed, reproducedWith([0]))).toBeUndefined();
 });

@@ -1,7 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { coverageKeys, invariantKeys } from "@raft-stress/results";
 import { expect, it } from "vitest";
-import { having } from "../../../results/test/findings.ts";
 import { completeOptions } from "../../src/options/complete.ts";
 import type { ClosingOptions } from "../../src/reports/closing-options.ts";
 import { statsLines } from "../../src/reports/stats-lines.ts";
@@ -161,7 +160,7 @@ it("causes of failures", async () => {
   ];
   const exchange: FakeRun = {
     outcome: "fail",
-    failure: having({ explanation: { sentence: "S4 voted twice.", facts: [], steps: messages } }),
+    failure: { explanation: { sentence: "S4 voted twice.", facts: [], steps: messages } },
   };
   await compare("causes.txt", {
     "the most frequent cause is first": lines([
@@ -185,14 +184,12 @@ it("causes of failures", async () => {
           reason: "Election Quorum: S2 leads term 29 with one vote",
           property: "Election Quorum",
           source: "§5.2",
-          ...having({
-            evidence: [{ event: 17, atMs: 1234, text: "S2 leads term 29", disk: "term 29" }],
-          }),
+          evidence: [{ event: 17, atMs: 1234, text: "S2 leads term 29", disk: "term 29" }],
         },
       },
     ]),
     "an explanation in place of reason and evidence": lines([
-      { outcome: "fail", failure: having({ explanation }) },
+      { outcome: "fail", failure: { explanation } },
     ]),
     "a replay has a diagram of servers and messages": lines([exchange], {
       width: 70,

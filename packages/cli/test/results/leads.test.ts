@@ -1,5 +1,5 @@
-import type { RunFailure } from "@raft-stress/results";
 import { expect, it } from "vitest";
+import { failureWith } from "../../../results/test/flat-failure.ts";
 import { briefEvents } from "../../src/reports/shown-events.ts";
 import { collectLeads } from "../../src/results/collect-leads.ts";
 import { rankLeads } from "../../src/results/rank-leads.ts";
@@ -12,29 +12,30 @@ const step = (event: number, more = {}) => ({
   place: `a.go:${event}`,
   ...more,
 });
-const explained = (steps: object[], facts: string[] = [], ...others: object[]) => ({
-  findings: [{ kind: "explanation", facts, steps }, ...others],
+const explained = (steps: object[], facts: string[] = [], others = {}) => ({
+  explanation: { facts, steps },
+  ...others,
 });
 const dependences = (...events: number[]) => events.map((it) => step(it, { basis: "dependence" }));
 
 function ranked(failure: object, branch?: object): string {
   const taken = { kind: "taken", place: "a.go:2", shown: step(2), failing: 20, ...branch };
   const comparison = branch && { failing: 20, passing: 100, forced: 0, branches: [taken] };
-  return rankLeads(collectLeads(failure as RunFailure, comparison as never))
+  return rankLeads(collectLeads(failureWith(failure), comparison as never))
     .map(({ basis, event }) => `${basis} ${event}`)
     .join(", ");
 }
 
 it("ranks the leads of all mechanisms, and has each step once", () => {
   const steps = [step(3, { isCause: true }), step(4), step(5), step(9)];
-  const failure = explained(steps, ["step 4"], { kind: "state", steps: [step(1)] });
+  const failure = explained(steps, ["step 4"], { state: { steps: [step(1)] } });
   expect(ranked(failure, { passing: 0 })).toBe(
     "violation 1, experiment 3, correlation 2, dependence 4, check 9, guess 5",
   );
 });
 
 it("keeps the failed check among the first three if only one mechanism has leads", () => {
-  expect(ranked(explained([step(9)], [], { kind: "leads", leads: dependences(7, 5, 3) }))).toBe(
+  expect(ranked(explained([step(9)], [], { leads: dependences(7, 5, 3) }))).toBe(
     "dependence 7, dependence 5, check 9, dependence 3",
   );
 });
@@ -53,21 +54,21 @@ it.each([{ passing: 30 }, { passing: 0, kind: "skipped" }])(
 
 it("gives a slow line the event of its delay", () => {
   const proof = { lines: [{ place: "a.go:6", text: "overtaken" }] };
-  const findings = [{ kind: "leads", leads: [step(6, { basis: "experiment" })] }];
-  expect(ranked({ proof, findings })).toBe("experiment 6");
+  const leads = [step(6, { basis: "experiment" })];
+  expect(ranked({ proof, leads })).toBe("experiment 6");
 });
 
 it("has a stall only if an experiment has shown that it is needed", () => {
   const stall = { atMs: 0, delayMs: 1, phase: "before", place: "a.go:1", callers: [] };
   const stalls = [stall, { ...stall, place: "a.go:2", isNeeded: true }];
-  expect(collectLeads({ stalls } as never)).toMatchObject([{ place: "a.go:2" }]);
+  expect(collectLeads(failureWith({ stalls } as never))).toMatchObject([{ place: "a.go:2" }]);
   expect(ranked({ stalls, proof: { needsNoDelay: true } })).toBe("");
 });
 
 it("puts a stall in a library at the user's call, and omits it without one", () => {
   const stall = { atMs: 0, delayMs: 1, place: "net/x.go:1", isInLibrary: true, isNeeded: true };
   const stalls = [[], ["a.go:2", "a.go:3"]].map((callers) => ({ ...stall, callers }));
-  expect(collectLeads({ stalls } as never)).toMatchObject([{ place: "a.go:2" }]);
+  expect(collectLeads(failureWith({ stalls } as never))).toMatchObject([{ place: "a.go:2" }]);
 });
 
 it("has a choice before the delay that provokes it", () => {
@@ -80,7 +81,7 @@ it("shows the write that allowed a commit, although it is in the same event", ()
   const [match, commit] = ["a.go:1", "a.go:2"].map((place) => step(5, { place, text: place }));
   const steps = [step(3), match!, commit!, step(9)];
   const leads = [commit, match].map((each) => ({ ...each, basis: "dependence" }));
-  const failure = explained(steps, [], { kind: "leads", leads }) as unknown as RunFailure;
+  const failure = failureWith(explained(steps, [], { leads }) as never);
   expect(briefEvents(steps, failure, rankLeads(collectLeads(failure)))).toEqual(steps.slice(1));
 });
 

@@ -1,5 +1,6 @@
 import type { CommandFact } from "@raft-stress/results/facts";
 import { expect, it } from "vitest";
+import { failureWith } from "../../../results/test/flat-failure.ts";
 import { defaultOptions } from "../../src/options/scopes.ts";
 import type { HistoryReport } from "../../src/results/history/changes.ts";
 import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
@@ -7,7 +8,7 @@ import { exitStatus, isIncomplete, unmetRequirements } from "../../src/running/c
 import { goalOf, stoppedByFailures } from "../../src/running/goal.ts";
 import { finished, testInfo } from "../support/tests.ts";
 
-const failing = (cause: string) => ({ outcome: "fail", failure: { cause, reason: cause } });
+const failing = (cause: string) => ({ outcome: "fail", failure: failureWith({ cause }) });
 const results: Record<string, object> = {
   p: {},
   f: failing("new"),

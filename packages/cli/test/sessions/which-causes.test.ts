@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { failureWith } from "../../../results/test/flat-failure.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { Budget } from "../../src/running/budget.ts";
 import { explain } from "../../src/sessions/explain.ts";
@@ -12,7 +13,7 @@ it.each([
 ])("shrinks %s", async (_, forMs, plan, expected) => {
   const tally = emptyTally([testInfo("TestCluster", "", "go")]);
   for (const cause of "abcdefg") {
-    const failure = { cause, reason: cause, ...(plan && { plan }) };
+    const failure = failureWith({ cause, plan });
     const result = { ...finished({}).result, outcome: "fail" as const, failure };
     count(tally, { test: 0, result, log: undefined });
   }

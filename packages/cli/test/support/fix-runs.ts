@@ -1,8 +1,9 @@
 // Builds the runs before and after a fix, for `replay --check-fix` to judge. The control of most
 // cases has failed so often that three runs suffice.
-import type { RunFailure } from "@raft-stress/results";
+
 import type { CommandFact } from "@raft-stress/results/facts";
 import { expect } from "vitest";
+import { failureWith } from "../../../results/test/flat-failure.ts";
 import type { RunResult } from "../../src/results/run-result.ts";
 import { causesOf, count, emptyTally } from "../../src/results/tally.ts";
 import type { FixVerdict } from "../../src/running/request.ts";
@@ -16,10 +17,9 @@ export type Run = Partial<RunResult>;
 export const fact = (kind: "slowed" | "warning"): CommandFact =>
   ({ kind, text: "", source: "", line: "" }) as CommandFact;
 export const times = (runs: number, run: Run): Run[] => Array(runs).fill(run);
-const failureWith = (cause: string, more = {}): RunFailure => ({ cause, reason: cause, ...more });
 export const fails = (cause: string, more = {}): Run => ({
   outcome: "fail",
-  failure: failureWith(cause, more),
+  failure: failureWith({ cause, ...more }),
 });
 
 export const sought = "a_test.go:10: lost update";

@@ -1,7 +1,9 @@
 // Opens a Go package once, for runs with many planted faults. A command costs about a second before
 // its first run: it asks the go tool about the package, starts threads and makes the trial runs.
+
 import { formatSeed, parseSeed, type RunFailure, runSeed } from "@raft-stress/results";
 import { afterAll } from "vitest";
+import { flat } from "../../../results/test/flat-failure.ts";
 import { commandLineSource, completeOptions, type RawOptions } from "../../src/options/complete.ts";
 import { openRequest } from "../../src/running/open-session.ts";
 import { ExplainedRuns } from "../../src/subjects/go/explained-runs.ts";
@@ -127,14 +129,16 @@ function jobOf({ test, iteration = 0 }: Case) {
 
 /** Returns the statements and places of a failure in one line, in the order of a report. */
 function textOf(failure: RunFailure): string {
-  const { cause, headline = cause, reason, findings = [], sites = [], notes = [] } = failure;
-  const found = findings.flatMap((finding) => [
-    ...("sentence" in finding ? [finding.sentence] : []),
-    ...("facts" in finding ? finding.facts : []),
-    ...("steps" in finding ? finding.steps : []).map(
-      (step) => `${step.text} ${("place" in step && step.place) || ""}`,
-    ),
-  ]);
+  const { cause, headline = cause, reason, sites = [], notes = [] } = failure;
+  const { evidence, write, explanation, story, state } = flat(failure);
+  const parts = [{ steps: evidence ?? [] }, write && { steps: [write] }, story, explanation, state];
+  const found = parts
+    .filter((part) => part !== undefined)
+    .flatMap((part) => [
+      ...("sentence" in part ? [part.sentence] : []),
+      ...("facts" in part ? part.facts : []),
+      ...part.steps.map((step) => `${step.text} ${("place" in step && step.place) || ""}`),
+    ]);
   const places = sites.map(({ role, place, source = "" }) => `${role}: ${place} ${source}`);
   const further = failure.further?.map(textOf) ?? [];
   return [headline, reason, ...found, ...places, ...notes, ...further]

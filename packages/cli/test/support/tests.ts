@@ -1,8 +1,8 @@
-import type { IterationResult } from "@raft-stress/harness";
-import type { Failure, Outcome } from "@raft-stress/results";
+import type { Outcome, RunFailure } from "@raft-stress/results";
+import { type FlatFailure, failureWith } from "../../../results/test/flat-failure.ts";
 import type { TestInfo } from "../../src/jobs/select.ts";
 import type { ClosingOptions } from "../../src/reports/closing-options.ts";
-import type { RunFinished } from "../../src/results/run-result.ts";
+import type { RunFinished, RunResult } from "../../src/results/run-result.ts";
 
 export function testInfo(name: string, part: string, suite = "raft"): TestInfo {
   const alias = name.replace(/2([A-DX])$/, "3$1");
@@ -47,7 +47,7 @@ export interface FakeRun {
   readonly log?: string;
   readonly events?: number;
   /** Further fields of the failure. */
-  readonly failure?: Partial<Failure>;
+  readonly failure?: FlatFailure | RunFailure;
 }
 
 /** Returns the event for a finished run. */
@@ -70,8 +70,8 @@ export function finished({
     ...(place !== undefined && { place }),
     ...more,
   };
-  const failure = outcome === "pass" ? {} : { failure: details };
-  const result: IterationResult = {
+  const failure = outcome === "pass" ? {} : { failure: failureWith(details) };
+  const result: RunResult = {
     job: { test: someTests[test]!.name, iteration, seed: iteration.toString(16).padStart(16, "0") },
     outcome,
     seconds,

@@ -3,10 +3,13 @@
 import type { Report } from "@raft-stress/engine/run/reader";
 import {
   causeOf,
+  type FailedTest,
   formatSeconds,
   foundBy,
   type RunFailure,
+  runFailure,
   type Verdict,
+  withFurtherFailures,
 } from "@raft-stress/results";
 import { type GoFrame, isGoFrame, lineOf, parseFrame } from "../verdict/frames.ts";
 import { siteOf } from "../verdict/sites.ts";
@@ -88,7 +91,7 @@ function failureOf(failed: FailedAssertion, server: number | undefined): RunFail
   const where = server === undefined ? "" : ` in S${server}`;
   const lines = Object.entries(details).map(([name, value]) => `${name}: ${value}`);
   const omitted = lines.length - maxDetails;
-  return {
+  const detected: FailedTest = {
     kind: "failed",
     id: { ...id, location },
     cause: `${cause} in ${location}`,
@@ -99,11 +102,11 @@ function failureOf(failed: FailedAssertion, server: number | undefined): RunFail
       ...(lines.length > 0 ? [`details: ${lines.slice(0, maxDetails).join(", ")}`] : []),
       ...(omitted > 0 ? [`${omitted} more details are not shown`] : []),
     ].join("\n"),
-    atMs,
     sites: frames
       .filter((frame, at) => at === 0 || !isGoFrame(frame))
       .map((frame, at) => siteOf(at === 0 ? "at" : "from", frame)),
   };
+  return runFailure(detected, { atMs });
 }
 
 /**
@@ -115,10 +118,7 @@ export function withAssertions(verdict: Verdict, failed: readonly RunFailure[]):
   const [first, ...others] = failed;
   if (first === undefined) return verdict;
   if (verdict.failure === undefined)
-    return {
-      outcome: "fail",
-      failure: { ...first, ...(others.length > 0 && { further: others }) },
-    };
+    return { outcome: "fail", failure: withFurtherFailures(first, others) };
   const { further = [], ...own } = verdict.failure;
   return { ...verdict, failure: { ...first, further: [...others, own, ...further] } };
 }

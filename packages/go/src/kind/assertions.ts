@@ -1,5 +1,5 @@
 import type { RunReader } from "@raft-stress/engine/run/reader";
-import type { RunFailure, Verdict } from "@raft-stress/results";
+import { isViolation, type RunFailure, type Verdict } from "@raft-stress/results";
 import { AssertionReports, isAssertionReport, withAssertions } from "../assertions/reports.ts";
 import { withOwnFailures } from "./state.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./test-kind.ts";
@@ -44,7 +44,7 @@ function verdictWith(
 ): Verdict {
   const { failure } = verdict;
   if (failure?.kind === "race") return verdict;
-  if (failure?.kind !== "violation") return withAssertions(verdict, failed);
+  if (!isViolation(failure)) return withAssertions(verdict, failed);
   const isInState = stateCheck?.type === "checked" && stateCheck.violation?.cause === failure.cause;
   return isInState ? { ...verdict, failure: withOwnFailures(failure, failed) } : verdict;
 }

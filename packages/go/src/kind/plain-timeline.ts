@@ -1,7 +1,7 @@
 // The timeline of a plain Go test.
 
 import type { RunEnd } from "@raft-stress/engine/run/runner";
-import type { RunFailure } from "@raft-stress/results";
+import { isViolation, type RunFailure } from "@raft-stress/results";
 import {
   entryAt,
   type Origin,
@@ -91,7 +91,7 @@ export class PlainTimeline {
   finish(run: RunEnd, output: string, verdict: RunFailure | undefined): Timeline {
     const { recorder } = this.#code;
     // A violation has its own events, so the timeline marks where the test itself has failed.
-    const own = verdict?.kind === "violation" ? verdict.further : undefined;
+    const own = isViolation(verdict) ? verdict.further : undefined;
     const failure = own?.find(({ kind }) => kind === "failed") ?? verdict;
     const call = failure?.kind === "failed" ? this.#firstFailure : undefined;
     recorder.addEnd(run, output, failure, call ?? recorder.panicOf(output, failure));

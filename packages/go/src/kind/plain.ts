@@ -5,6 +5,7 @@ import {
 } from "@raft-stress/engine/build/instrumentation";
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { ScheduleProfile } from "@raft-stress/engine/run/schedule";
+import { withDescription } from "@raft-stress/results";
 import { helperFiles } from "../hook-sources.ts";
 import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import { plainCluster } from "../raft/observer/test-cluster.ts";
@@ -78,7 +79,9 @@ function plainReader(request: ReadRequest, known: PlainFacts): RunReader<KindFin
         ...findings,
         checkCounts: checkCountsWith(findings),
         verdict:
-          failure && isRepeatable ? { ...verdict, failure: { ...failure, observed } } : verdict,
+          failure && isRepeatable
+            ? { ...verdict, failure: withDescription(failure, { observed }) }
+            : verdict,
         ...(run.lastEvent !== undefined && { events: run.lastEvent }),
         timeline: timeline?.finish(run, output, failure),
         branches: branches?.trace(failure, run.virtualMs),

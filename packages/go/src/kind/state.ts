@@ -1,10 +1,12 @@
 // Applies the observer of state to a run of a lab or a plain test.
 import {
-  type FailureFinding,
-  findingOf,
+  invariantOf,
+  isViolation,
   type RunFailure,
   type Verdict,
   withFindings,
+  withFurtherFailures,
+  withNotes,
 } from "@raft-stress/results";
 import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import { whyNoNode, whyUnrecognisedLog } from "../raft/observer/missing-fields.ts";
@@ -58,33 +60,29 @@ export class ObservedState {
 
 function withViolation(verdict: Verdict, check: StateCheck, use: StateUse): Verdict {
   const violation = check.type === "checked" ? check.violation : undefined;
-  const explanation = findingOf(violation, "explanation");
+  const explanation = violation?.findings.explanation;
   if (violation === undefined || explanation === undefined) return verdict;
   const { failure } = verdict;
   const failures = failure === undefined ? [] : [failure, ...(failure.further ?? [])];
   // A race may be what has corrupted the state.
   if (failures.some(({ kind }) => kind === "race")) return verdict;
-  if (use === "verdict" && failure?.kind !== "violation")
+  if (use === "verdict" && !isViolation(failure))
     return { outcome: "fail", failure: withOwnFailures(violation, failures) };
   if (failure === undefined) return verdict;
   const { property, source } = violation;
   const sentence = `The state first violates ${property} (${source}): ${explanation.sentence}`;
-  const finding: FailureFinding =
-    failure.property === property
-      ? { kind: "write", steps: explanation.steps.slice(-1) }
-      : { ...explanation, kind: "state", sentence, property };
-  return { ...verdict, failure: withFindings(failure, finding) };
+  const explained =
+    invariantOf(failure)?.property === property
+      ? withFindings(failure, { write: explanation.steps.at(-1) })
+      : withFindings(failure, { state: { ...explanation, sentence, property } });
+  return { ...verdict, failure: explained };
 }
 
 /** The test's own failures stay causes, so that accepting the violation does not hide them. */
 export function withOwnFailures(violation: RunFailure, own: readonly RunFailure[]): RunFailure {
-  if (own.length === 0) return violation;
-  const note = `the state of this run also violates ${violation.property}`;
-  const added = own.map(({ further: _, notes = [], ...each }) => ({
-    ...each,
-    notes: [...notes, note],
-  }));
-  return { ...violation, further: [...(violation.further ?? []), ...added] };
+  const note = `the state of this run also violates ${invariantOf(violation)?.property}`;
+  const added = own.map(({ further: _, ...each }) => withNotes(each, [note]));
+  return withFurtherFailures(violation, added);
 }
 
 /** Adds the counts of the checks of state to those of a lab's messages. */

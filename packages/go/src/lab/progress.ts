@@ -2,7 +2,7 @@
 // until the limit, so most of such a run shows nothing new, and need not be recorded.
 
 import type { Report } from "@raft-stress/engine/run/reader";
-import type { Checkpoint, Hang, RunFailure } from "@raft-stress/results";
+import { type Checkpoint, type Detected, type Hang, isHang } from "@raft-stress/results";
 
 /** Enough for an election and several attempts after it. */
 const fruitlessMs = 4000;
@@ -70,8 +70,9 @@ export class Progress {
   }
 
   /** Returns undefined unless the run has gone on without progress. */
-  hangOf({ kind, waitedSinceMs }: RunFailure, endMs: number): Hang | undefined {
-    if (kind !== "timeout" && kind !== "deadlock") return undefined;
+  hangOf(failure: Detected, endMs: number): Hang | undefined {
+    if (!isHang(failure)) return undefined;
+    const { waitedSinceMs } = failure;
     const isLongAgo = (ms: number) => ms < endMs / 2;
     // Within a call of a clerk, the test may only be waiting for its latest attempt.
     const waitMs = waitedSinceMs ?? 0;

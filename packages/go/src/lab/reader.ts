@@ -2,7 +2,15 @@
 
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import { describePlan, labLanguage, scenarioOf } from "@raft-stress/plans";
-import type { Checkpoint, RequiredCount, Verdict } from "@raft-stress/results";
+import {
+  type Checkpoint,
+  isHang,
+  type RequiredCount,
+  type RunFailure,
+  type Verdict,
+  withDescription,
+  withNotes,
+} from "@raft-stress/results";
 import type { RaftLayout } from "@raft-stress/timeline";
 import { checkCountsWith, ObservedState } from "../kind/state.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
@@ -71,7 +79,9 @@ function checkPlan(evidence: LabEvidence): Verdict | undefined {
   if (found === undefined) return undefined;
   const general = judge(endCheckers, evidence);
   if (general.failure?.kind !== "failed") return general;
-  return { ...general, failure: { ...general.failure, ...found, id: { message: found.cause } } };
+  const { cause, reason, symptom } = found;
+  const id = { message: cause };
+  return { ...general, failure: { ...general.failure, id, cause, reason, symptom } };
 }
 
 /**
@@ -85,7 +95,7 @@ function withLateViolation(verdict: Verdict, evidence: LabEvidence): Verdict {
   if (verdict.outcome === "pass") return checkViolation(evidence) ?? verdict;
   if (!violation || !failure || categorize(failure).kind === "outOfOrder") return verdict;
   const note = `${violation.property} is violated, too: ${violation.sentence}`;
-  return { ...verdict, failure: { ...failure, notes: [...(failure.notes ?? []), note] } };
+  return { ...verdict, failure: withNotes(failure, [note]) };
 }
 
 /** These reports name objects by their addresses, which depend on what logging has allocated. */
@@ -168,13 +178,11 @@ export function labReader(
       nameReplicas(machines, groups.length > 1);
       const { verdict, replicas } = compareNoted(ofRaft, machines, request.replicas);
       const hasTimeline = reports.events > 0 && run.stopped === undefined;
-      const hang = verdict.failure && progress.hangOf(verdict.failure, run.virtualMs ?? 0);
-      const failure = hasTimeline &&
-        verdict.failure && {
-          ...verdict.failure,
-          observed: { hasCode: true },
-          ...(hang && { hang }),
-        };
+      const found: RunFailure | undefined = isHang(verdict.failure)
+        ? { ...verdict.failure, hang: progress.hangOf(verdict.failure, run.virtualMs ?? 0) }
+        : verdict.failure;
+      const failure =
+        hasTimeline && found && withDescription(found, { observed: { hasCode: true } });
       const layout = nodeLayout && raftLayoutOf(nodeLayout);
       const recorded = timeline?.finish(
         run,

@@ -1,12 +1,6 @@
 // The checks of messages take whoever sends a leader's request for a leader. The state shows
 // whether it was one.
-import {
-  type FailureFinding,
-  findingOf,
-  type Verdict,
-  violationSteps,
-  withFindings,
-} from "@raft-stress/results";
+import { type StateEvidence, type Verdict, withFindings } from "@raft-stress/results";
 import type { Write } from "../raft/observer/report-types.ts";
 import type { StateReports } from "../raft/observer/reports.ts";
 import { placeOf } from "../raft/observer/test-checks.ts";
@@ -42,12 +36,12 @@ export function deposalBefore({ all }: StateReports, { server, term, event }: Cl
 /** Shows the role of a server that has violated an invariant by acting as a leader. */
 export function withRoles(verdict: Verdict, reports: StateReports): Verdict {
   const { failure } = verdict;
-  const { kind, term } = failure?.symptom ?? {};
+  if (failure?.kind !== "invariant") return verdict;
+  const { kind, term } = failure.symptom ?? {};
   const isAboutLeader = kind === "electionSafety" || kind === "electionQuorum";
-  if (failure === undefined || findingOf(failure, "state") || !isAboutLeader || term === undefined)
-    return verdict;
+  if (failure.findings.state || !isAboutLeader || term === undefined) return verdict;
   // The other events of Election Quorum are votes.
-  const acts = violationSteps(failure).slice(kind === "electionSafety" ? -2 : -1);
+  const acts = failure.evidence.slice(kind === "electionSafety" ? -2 : -1);
   for (const act of acts) {
     const { server = -1, event } = act;
     const found = deposalBefore(reports, { server, term, event });
@@ -59,15 +53,14 @@ export function withRoles(verdict: Verdict, reports: StateReports): Verdict {
       text: `S${server} became a ${write.role}`,
       ...placeOf(write),
     }));
-    const state: FailureFinding = {
-      kind: "state",
+    const state: StateEvidence = {
       sentence:
         `The state shows that S${server} was a ${found.role} at #${event}, ` +
         `and had last been elected in term ${found.ledTerm}`,
       facts: [],
       steps: [...changes, act],
     };
-    return { ...verdict, failure: withFindings(failure, state) };
+    return { ...verdict, failure: withFindings(failure, { state }) };
   }
   return verdict;
 }

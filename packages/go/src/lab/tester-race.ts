@@ -6,8 +6,13 @@
 // Example: S1 delivers index 7, is killed and restarts. The tester then records index 7 for the new
 // instance, which has no index 6.
 
-import type { KnownBug, RunFailure } from "@raft-stress/results";
-import { withFormer } from "@raft-stress/results";
+import {
+  type KnownBug,
+  type RunFailure,
+  withFindings,
+  withFormer,
+  withNotes,
+} from "@raft-stress/results";
 import { categorize } from "./explain/rules/categories.ts";
 import { fromInstance } from "./explain/rules/instance-identity.ts";
 import type { Instance } from "./raft-groups.ts";
@@ -20,7 +25,7 @@ const testerRace: KnownBug = {
 
 /** Reports whether the race is all that has gone wrong in a run. */
 export function isTesterRace(failure: RunFailure | undefined): boolean {
-  return failure?.knownBug?.name === testerRace.name && !failure?.further?.length;
+  return failure?.findings.knownBug?.name === testerRace.name && !failure?.further?.length;
 }
 
 export interface TesterDelivery {
@@ -90,14 +95,12 @@ export class TesterDeliveries {
     const note =
       `your Raft is not at fault: the ${sender} instance of S${server} delivered index ` +
       `${sentIndex}, and the tester recorded it for the ${other} one`;
-    const { cause, notes = [] } = failure;
+    // With the same identity, accepting the race would hide a Raft that applies out of order.
+    const renamed = withFormer(fromInstance(sender, failure), "testerRace", failure);
     return {
-      // With the same identity, accepting the race would hide a Raft that applies out of order.
-      ...withFormer(fromInstance(sender, failure), "testerRace", failure),
-      headline: `a race in the course's tester: ${cause}`,
-      knownBug: testerRace,
-      ...(failure.further && { further: failure.further.filter((each) => !each.isSecondary) }),
-      notes: [note, ...notes],
+      ...withNotes(withFindings(renamed, { knownBug: testerRace }), [note], "first"),
+      headline: `a race in the course's tester: ${failure.cause}`,
+      further: failure.further?.filter((each) => !each.isSecondary),
     };
   }
 

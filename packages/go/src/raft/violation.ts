@@ -2,9 +2,9 @@ import { basename } from "node:path";
 import {
   type InvariantViolation,
   type ViolationDetails,
-  withViolationFinding,
+  violatedInvariant,
 } from "@raft-stress/checks/invariants";
-import { type Verdict, withRule } from "@raft-stress/results";
+import { runFailure, type Verdict, type ViolatedInvariant, withRule } from "@raft-stress/results";
 import type { FinishedRun } from "../verdict/checker.ts";
 import { callsIn, lineOf, ownFrames } from "../verdict/frames.ts";
 
@@ -44,14 +44,10 @@ export function checkViolation({
     handler === undefined
       ? own && `${lineOf(own)} (${basename(own.name)})`
       : `${basename(position!)} (${basename(handler)})`;
-  return {
-    outcome: "fail",
-    failure: {
-      ...withViolationFinding(details),
-      ...(details.symptom && withRule(details, details.symptom)),
-      kind: "violation",
-      reason: sentence,
-      ...(place !== undefined && !isLate && { place }),
-    },
+  const detected: ViolatedInvariant = {
+    ...violatedInvariant(details, sentence, "go"),
+    ...(details.symptom && withRule(details, details.symptom)),
+    place: isLate ? undefined : place,
   };
+  return { outcome: "fail", failure: runFailure(detected, { server: details.server }) };
 }

@@ -5,7 +5,13 @@ import {
   type ReplicaComparison,
   withFieldFailures,
 } from "@raft-stress/checks/replicas";
-import { type Explanation, findingOf, type Verdict } from "@raft-stress/results";
+import {
+  type Explanation,
+  type RunFailure,
+  type Verdict,
+  withContext,
+  withFindings,
+} from "@raft-stress/results";
 import type { ReplicaNotes } from "./notes.ts";
 
 export interface ReplicaRequest {
@@ -46,15 +52,14 @@ export function compareNoted(
     ...each,
     steps: each.steps.map((step) => ({ ...step, event: eventOf(step.event) })),
   });
-  const found = compareReplicas(read, request.checkedFields);
-  const failures = found.failures.map((each) => ({
-    ...each,
-    kind: "violation" as const,
-    event: eventOf(each.event!),
-    findings: [renumbered(findingOf(each, "explanation")!)],
-  }));
+  const found = compareReplicas(read, request.checkedFields, "go");
+  const failures = found.failures.map((each) =>
+    withFindings(withContext(each, { event: eventOf(each.context.event) }), {
+      explanation: renumbered(each.findings.explanation!),
+    }),
+  );
   const replicas = { ...found, findings: found.findings.map(renumbered), failures };
-  const failure = withFieldFailures(verdict.failure, failures);
+  const failure = withFieldFailures<RunFailure>(verdict.failure, failures);
   if (failure === undefined || failure === verdict.failure) return { verdict, replicas };
   return { verdict: { outcome: "fail", failure }, replicas };
 }

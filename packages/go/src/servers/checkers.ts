@@ -4,7 +4,9 @@ import {
   formatSeconds,
   idAt,
   type NewFailure,
+  nonEmpty,
   type RunFailure,
+  runFailure,
   type Site,
   withFormer,
 } from "@raft-stress/results";
@@ -53,12 +55,13 @@ export const clusterCheckers: readonly Checker<ClusterRun>[] = [
   checkerOf((run) => run.record.end && livenessFailure(run)),
 ];
 
-function checkerOf(find: (run: ClusterRun) => NewFailure | undefined): Checker<ClusterRun> {
+function checkerOf(find: (run: ClusterRun) => ClusterFailure | undefined): Checker<ClusterRun> {
   return (run) => {
-    const failure = find(run);
-    if (failure === undefined) return undefined;
-    const outcome = failure.kind === "panic" ? "crash" : "fail";
-    return { outcome, failure: { kind: "failed", ...failure } };
+    const found = find(run);
+    if (found === undefined) return undefined;
+    const { kind = "failed", atMs, ...described } = found;
+    const outcome = kind === "panic" ? "crash" : "fail";
+    return { outcome, failure: runFailure({ kind, ...described }, { atMs }) };
   };
 }
 
@@ -73,7 +76,7 @@ export const isTestFileError = (failure: RunFailure | undefined) =>
   failure?.id?.check === testFileCheck;
 
 /** Returns a failure that ended the run at once, such as an exit or a divergence. */
-function immediateFailure(run: ClusterRun): NewFailure | undefined {
+function immediateFailure(run: ClusterRun): ClusterFailure | undefined {
   const { kind, server, details } = run.record.end!;
   const [text = "", stack = ""] = details;
   if (kind === "internal") throw new Error(text);
@@ -81,7 +84,7 @@ function immediateFailure(run: ClusterRun): NewFailure | undefined {
     // If a server does not compile, the go tool has printed the errors in its place.
     const lines = run.record.lines.filter((line) => line.server === server).slice(-4);
     const excerpt = lines.map((line) => shownLine(line.text));
-    return { ...testFileError(text), ...(excerpt.length > 0 && { excerpt }) };
+    return { ...testFileError(text), excerpt: nonEmpty(excerpt) };
   }
   if (kind === "states") return divergenceFailure(run.record);
   if (kind === "workload") return workloadFailure(run.record);

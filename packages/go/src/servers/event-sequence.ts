@@ -3,7 +3,7 @@
 
 import type { ExecutedStep } from "@raft-stress/plans";
 import { describePlan } from "@raft-stress/plans";
-import { type Lead, leadAt, type RunFailure } from "@raft-stress/results";
+import { isViolation, type Lead, leadAt, type RunFailure } from "@raft-stress/results";
 import { type TimelineEntry, type TraceEntry, textOf } from "@raft-stress/timeline";
 import { testerEntry } from "@raft-stress/timeline/trace";
 import type { RaftEvent } from "../raft/event.ts";
@@ -69,10 +69,10 @@ export class EventSequence {
   /** Returns the trace with a mark at the failure. It ends at a violation, as the checks do. */
   finish(failure: RunFailure | undefined): readonly TraceEntry[] | undefined {
     if (this.recording === undefined) return undefined;
-    if (failure?.kind !== "violation") this.#advanceTo(Infinity);
+    if (!isViolation(failure)) this.#advanceTo(Infinity);
     const { entries } = this.recording;
     if (failure === undefined) return entries;
-    const atMs = failure.atMs ?? this.#run.record.end?.atMs ?? this.#run.endMs;
+    const atMs = failure.context.atMs ?? this.#run.record.end?.atMs ?? this.#run.endMs;
     const position = 1 + entries.findLastIndex((entry) => entry.atMs <= atMs);
     return entries.toSpliced(position, 0, {
       event: entries[position - 1]?.event ?? 0,

@@ -1,5 +1,5 @@
 // Describes a server that has exited or panicked.
-import { causeOf, foundBy, type NewFailure, type Site } from "@raft-stress/results";
+import { causeOf, foundBy, type Site } from "@raft-stress/results";
 import { goPanic } from "../verdict/failure.ts";
 import {
   belowFirstPanic,
@@ -18,7 +18,7 @@ import { briefLine, patternOf, shownLine } from "./log-lines.ts";
 import type { ClusterRecord, LogLine } from "./record.ts";
 
 /** Package http has printed the stack below the message. */
-export function handlerPanic({ lines, end }: ClusterRecord, message: string): NewFailure {
+export function handlerPanic({ lines, end }: ClusterRecord, message: string): ClusterFailure {
   const serverLines = lines.filter(({ server }) => server === end!.server).map(({ text }) => text);
   const stack = serverLines.slice(
     serverLines.findLastIndex((line) => line.includes(": panic serving ")),
@@ -62,9 +62,8 @@ export function exitFailure(record: ClusterRecord, output: string): ClusterFailu
       kind: "panic",
       sites,
       endings,
-      ...(headline
-        ? { headline: `${headline} in ${caller}`, reason: `S${server} panicked through ${through}` }
-        : { reason }),
+      headline: headline ? `${headline} in ${caller}` : undefined,
+      reason: headline ? `S${server} panicked through ${through}` : reason,
     };
   }
   const restart = record.faults.findLast(
@@ -84,7 +83,7 @@ export function exitFailure(record: ClusterRecord, output: string): ClusterFailu
       ...(tail.length > 0 && { message: patternOf(tail.at(-1)!) }),
     },
     cause: `a server exits${tail.length > 0 ? `: ${patternOf(tail.at(-1)!)}` : " without a word"}`,
-    ...(tail.length > 0 && { headline: `a server exits: ${briefLine(last)}` }),
+    headline: tail.length > 0 ? `a server exits: ${briefLine(last)}` : undefined,
     reason: `S${server} exited unexpectedly: ${details[0]}`,
     excerpt: (briefLine(last) === shownLine(last) ? tail.slice(0, -1) : tail).map(shownLine),
     sites: exitSites(serverOutput),

@@ -1,4 +1,4 @@
-import type { NewFailure } from "@raft-stress/results";
+import type { FailedTest, NewFailure } from "@raft-stress/results";
 import type { BlockedLoop } from "./progress/loops.ts";
 import type { ClusterRecord, DriverCall, LogLine } from "./record.ts";
 import type { Restore } from "./service-events.ts";
@@ -30,4 +30,8 @@ export interface StallClues {
   readonly pileUps: readonly string[];
 }
 
-export type ClusterFailure = NewFailure & FailureHints;
+/** What a check of the driver has found. Its kind defaults to `failed`. */
+export interface ClusterFailure extends NewFailure, FailureHints, Pick<FailedTest, "timeline"> {
+  readonly kind?: "panic";
+  readonly atMs?: number;
+}

@@ -1,5 +1,5 @@
 // Explains a failure by the way in which the cluster has, or has not, formed.
-import { formatSeconds, type RunFailure } from "@raft-stress/results";
+import { formatSeconds, type RunFailure, runFailure, withNotes } from "@raft-stress/results";
 import type { RaftEvent } from "../raft/event.ts";
 import { type LibraryReports, reportKinds } from "./libraries/reports.ts";
 import { libraryOf } from "./libraries/run-checks.ts";
@@ -61,7 +61,7 @@ export function withFormationNotes(
   if (!hasNotFormed(record, formation)) return failure;
   const { exits, separateClusters } = formation;
   const notes = [...(separateClusters ? [separateClusters] : []), ...exits];
-  return notes.length === 0 ? failure : { ...failure, notes: [...notes, ...(failure.notes ?? [])] };
+  return withNotes(failure, notes, "first");
 }
 
 function earlyExits(record: ClusterRecord): readonly string[] {
@@ -129,7 +129,7 @@ export function differentMembers(
   }
   const lists = [...founders].filter(([, voters]) => voters !== undefined).sort();
   if (new Set(lists.map(([, voters]) => voters)).size < 2) return undefined;
-  return {
+  return runFailure({
     kind: "failed",
     id: { check: "initial-members" },
     cause: "the servers begin with different members",
@@ -138,7 +138,7 @@ export function differentMembers(
       "their logs differ at index 1, which no leader repairs; give BootstrapCluster the same " +
         "servers everywhere, or call it on one server and add the others",
     ],
-  };
+  });
 }
 
 /** Returns the voters that the servers' libraries had when the driver stopped waiting for them. */

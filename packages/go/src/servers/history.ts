@@ -10,7 +10,7 @@ import {
   type StringStoreOutput,
   stringStore,
 } from "@raft-stress/checks/linearizability";
-import { withFormer } from "@raft-stress/results";
+import { nonEmpty, withFormer } from "@raft-stress/results";
 import type { ClusterFailure } from "./failure.ts";
 import type { ClientCall, ClusterRecord } from "./record.ts";
 
@@ -113,7 +113,7 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
     observed: { value: key },
     rejectedCalls: contradicting,
     atMs,
-    ...(notes.length > 0 && { notes }),
+    notes: nonEmpty(notes),
     // A disk can only have lost a write that had been sent.
     suspectDisks: [{ sinceMs: Math.min(...writes.map(({ callMs }) => callMs)) }],
     timeline: drawHistory(example, 96).map((row) => row.replace(/^client (\d)/, "  via S$1")),
@@ -199,7 +199,7 @@ function findInvalidRead(calls: readonly ClientCall[]): ClusterFailure | undefin
         reason: write ? `${readText}, but that value was written to ${write.key}` : readText,
         ...seen,
         rejectedCalls: [call],
-        ...(damagedValuePattern.test(end.text) && { notes: [damagedValueNote] }),
+        notes: damagedValuePattern.test(end.text) ? [damagedValueNote] : undefined,
       };
     if (write.end?.outcome === "refused")
       return {

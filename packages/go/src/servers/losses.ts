@@ -2,7 +2,7 @@
 // Such a note points the user at the store, and most runs with a power loss lose something
 // harmless.
 
-import { formatSeconds, type RunFailure } from "@raft-stress/results";
+import { formatSeconds, isViolation, type RunFailure, withNotes } from "@raft-stress/results";
 import type { FailureHints } from "./failure.ts";
 import type { RaftRun } from "./raft-run.ts";
 import type { ClusterRecord, DiskLoss, LogLine } from "./record.ts";
@@ -25,8 +25,8 @@ export function withLossNotes(
     2 * Number(isNamed(loss)) +
     Number(loss.writes !== undefined);
   const relevant = record.losses
-    .filter(({ atMs }) => atMs <= (failure.atMs ?? Infinity))
-    .filter((loss) => isSuspect(loss) || (failure.kind !== "violation" && isNamed(loss)))
+    .filter(({ atMs }) => atMs <= (failure.context.atMs ?? Infinity))
+    .filter((loss) => isSuspect(loss) || (!isViolation(failure) && isNamed(loss)))
     .toSorted((a, b) => rank(b) - rank(a) || b.atMs - a.atMs);
   const all = [...new Map(relevant.map((loss) => [noteOf(loss), loss])).values()];
   if (all.length === 0) return failure;
@@ -35,7 +35,7 @@ export function withLossNotes(
   if (all.length > 3) shown.push(`the log lists ${all.length - 2} more lost disk changes`);
   if (listed.some(({ isKept, writes }) => !isKept && writes?.isAllUnsynced))
     shown.push(stricterThanExt4);
-  return { ...failure, notes: [...shown, ...(failure.notes ?? [])] };
+  return withNotes(failure, shown, "first");
 }
 
 const noteOf = ({ server, atMs, text, isKept, change }: DiskLoss) =>
@@ -71,10 +71,10 @@ export function withDamageNotes<Failure extends RunFailure>(
   failure: Failure,
   { damages }: ClusterRecord,
 ): Failure {
-  const earlier = damages.filter(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
+  const earlier = damages.filter(({ atMs }) => atMs <= (failure.context.atMs ?? Infinity));
   const notes = earlier
     .slice(-4)
     .map(({ server, atMs, text }) => `S${server} was damaged at ${formatSeconds(atMs)}: ${text}`);
   if (earlier.length > notes.length) notes.unshift("the log lists earlier damage too");
-  return notes.length === 0 ? failure : { ...failure, notes: [...notes, ...(failure.notes ?? [])] };
+  return withNotes(failure, notes, "first");
 }

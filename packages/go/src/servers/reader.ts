@@ -2,12 +2,14 @@
 
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import {
-  findingOf,
   formatSeconds,
-  leadsIn,
   type RunFailure,
   type Verdict,
+  withContext,
+  withDescription,
   withLeads,
+  withNotes,
+  withObserved,
 } from "@raft-stress/results";
 import type { ServiceHistory } from "@raft-stress/timeline";
 import { withAssertions } from "../assertions/reports.ts";
@@ -267,7 +269,7 @@ export function serversReader(
         const printed = printedLines(prints, recorded.numbering, isRoutine);
         const stalled = { record, sequence, states: raftRun?.states, prints: printed };
         const explained = withLostProgress(withLeadsAtEndings(hinted, sequence), stalled);
-        const observed = withStateNotes(explained, raftRun);
+        const observed = withNotes(explained, raftRun?.ownRaft?.notes ?? []);
         const withDisks = withDamageNotes(withLossNotes(observed, record, raftRun), record);
         const formation = formationOf(record, reports, false);
         const intervened = withInterventions(withDisks, record, planRun);
@@ -275,10 +277,12 @@ export function serversReader(
         return withSteps(noted, plan, planRun);
       };
       const { failure } = found;
-      const further = failure?.further && { further: failure.further.map(annotate) };
+      const further = failure?.further?.map(annotate);
       return {
-        verdict: failure ? { ...found, failure: { ...annotate(failure), ...further } } : found,
-        planRun: further ? planRun : executedUntil(failure?.atMs, planRun),
+        verdict: failure
+          ? { ...found, failure: withDescription(annotate(failure), { further }) }
+          : found,
+        planRun: further ? planRun : executedUntil(failure?.context.atMs, planRun),
         replicas,
         earlyCauses: earlyCausesOf(failure, record),
         cluster: record,
@@ -309,51 +313,47 @@ function withSnapshotAdvice(raftRun: RaftRun, test: string): RaftRun {
 function withLeadsAtEndings(found: RunFailure & FailureHints, sequence: EventSequence): RunFailure {
   const { endings = [], ...others } = found;
   const failure = withLeads(others, sequence.leadsAt(endings));
-  if (leadsIn(failure).length === 0) return failure;
-  return { ...failure, observed: { ...failure.observed, hasCode: true } };
-}
-
-/** Adds what was odd about the states of a hand-written Raft. */
-function withStateNotes(failure: RunFailure, raftRun: RaftRun | undefined): RunFailure {
-  const notes = [...(failure.notes ?? []), ...(raftRun?.ownRaft?.notes ?? [])];
-  return notes.length === 0 ? failure : { ...failure, notes };
+  return failure.findings.leads?.length ? withObserved(failure, { hasCode: true }) : failure;
 }
 
 /** Says what the driver did before a failure. A repeated action is given with its last time. */
 function withInterventions(failure: RunFailure, record: ClusterRecord, run?: PlanRun): RunFailure {
-  const all = record.interventions.filter(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
+  const all = record.interventions.filter(({ atMs }) => atMs <= (failure.context.atMs ?? Infinity));
   // The last line of the plan has the isolation that is still in force.
-  const isIsolating = run && executedUntil(failure.atMs, run).check?.text.startsWith("isolate ");
+  const isIsolating =
+    run && executedUntil(failure.context.atMs, run).check?.text.startsWith("isolate ");
   const inPlan = isIsolating && all.findLast(({ text }) => text.startsWith("isolated "));
   const before = all.filter((each) => each !== inPlan);
   const actions = before
     .filter(({ text }, i) => before.findLastIndex((other) => other.text === text) === i)
     // An isolation changes nothing in the state of the server that a story follows.
-    .filter(({ text }) => !findingOf(failure, "story") || !text.startsWith("isolated "))
+    .filter(({ text }) => !failure.findings.story || !text.startsWith("isolated "))
     .map(({ text, atMs }) => `${text} (${formatSeconds(atMs)})`);
   if (actions.length === 0) return failure;
-  const note = `raft-stress also ${actions.join(", ")}`;
-  return { ...failure, notes: [...(failure.notes ?? []), note] };
+  return withNotes(failure, [`raft-stress also ${actions.join(", ")}`]);
 }
 
 /** Adds the steps that have led to a failure, and removes what only this package needs. */
 function withSteps(found: RunFailure & FailureHints, plan: string, planRun: PlanRun): RunFailure {
   const { suspectDisks: _, beganMs, ...rest } = found;
   const isStall = rest.id?.check?.startsWith("liveness") === true;
-  const lasting = isStall ? faultsInForce(plan, executedUntil(rest.atMs, planRun)) : [];
-  const failure = lasting[0] ? { ...rest, notes: [...lasting, ...(rest.notes ?? [])] } : rest;
+  const lasting = isStall ? faultsInForce(plan, executedUntil(rest.context.atMs, planRun)) : [];
+  const failure = withNotes(rest, lasting, "first");
   const withPlanUntil = (atMs: number | undefined) =>
     withPlan(clusterLanguage, { outcome: "fail", failure }, plan, executedUntil(atMs, planRun))
       .failure!;
-  const annotated = withPlanUntil(failure.atMs);
+  const annotated = withPlanUntil(failure.context.atMs);
   if (beganMs === undefined) return annotated;
+  const whole = annotated.context.plan!;
   // The last of these lines may be a wait, which the whole plan does not show.
-  const before = withPlanUntil(beganMs).plan!.filter((line) => annotated.plan!.includes(line));
+  const before = withPlanUntil(beganMs).context.plan!.lines.filter((it) =>
+    whole.lines.includes(it),
+  );
   // What the servers did before any fault may be routine, and must not hide the faults.
   // Line 0 starts the cluster.
-  const firstFault = annotated.planFaults?.find((line) => line > 0) ?? -1;
+  const firstFault = whole.faults?.find((line) => line > 0) ?? -1;
   if (before.length <= firstFault) return annotated;
-  return { ...annotated, planLinesBefore: before.length };
+  return withContext(annotated, { plan: { ...whole, linesBefore: before.length } });
 }
 
 function earlyCausesOf(failure: RunFailure | undefined, record: ClusterRecord): string[] {
@@ -361,8 +361,9 @@ function earlyCausesOf(failure: RunFailure | undefined, record: ClusterRecord): 
   const isImmediate = /^(?:exit|recovered|states)$/.test(`${end?.kind}`);
   const all: RunFailure[] = failure ? [failure, ...(failure.further ?? [])] : [];
   // The cause of a linearizability failure, which has a timeline, depends on the final reads.
-  const isEarly = ({ timeline, atMs = isImmediate ? end!.atMs : Infinity }: RunFailure) =>
-    timeline === undefined && atMs < recoveredMs;
+  const isEarly = (each: RunFailure) =>
+    !(each.kind === "failed" && each.timeline) &&
+    (each.context.atMs ?? (isImmediate ? end!.atMs : Infinity)) < recoveredMs;
   return all.filter(isEarly).map(({ cause }) => cause);
 }
 

@@ -1,5 +1,12 @@
 // Points at a snapshot that was not restored. Its symptoms appear later, and in other code.
-import { formatSeconds, leadAt, type RunFailure, withLeads } from "@raft-stress/results";
+import {
+  formatSeconds,
+  leadAt,
+  type RunFailure,
+  withLeads,
+  withNotes,
+  withObserved,
+} from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import type { FailureHints } from "./failure.ts";
 import { unreceivedSnapshot } from "./progress/snapshots.ts";
@@ -11,7 +18,7 @@ export function withBrokenRestore(
   events: readonly ServiceEvent[],
   record: ClusterRecord,
 ): RunFailure & FailureHints {
-  const isExit = record.end?.kind === "exit" && failure.atMs === undefined;
+  const isExit = record.end?.kind === "exit" && failure.context.atMs === undefined;
   const restores = events.filter((event) => event.kind === "restore");
   if (!failure.observed?.isStall && !isExit)
     return withFailedRestoreNote(failure, restores, record);
@@ -44,8 +51,7 @@ export function withUnreceivedSnapshot(
   const { sent } = unreceivedSnapshot(entries, end.server) ?? {};
   const startMs = starts.findLast(({ server }) => server === end.server)!.atMs;
   if (sent === undefined || sent.atMs < startMs) return failure;
-  const observed = { ...failure.observed, hasCode: true };
-  return withLeads({ ...failure, observed }, [leadAt("dependence", sent)]);
+  return withLeads(withObserved(failure, { hasCode: true }), [leadAt("dependence", sent)]);
 }
 
 /** A Restore that fails halfway may leave a state to which the library then applies entries. */
@@ -54,7 +60,7 @@ function withFailedRestoreNote(
   restores: readonly Restore[],
   record: ClusterRecord,
 ): RunFailure {
-  const earlier = restores.filter(({ atMs }) => atMs < (failure.atMs ?? Infinity));
+  const earlier = restores.filter(({ atMs }) => atMs < (failure.context.atMs ?? Infinity));
   const latest = new Map(earlier.map((restore) => [restore.server, restore]));
   const notes = [...latest.values()].flatMap((restore) => {
     const { server, index, atMs, result } = restore;
@@ -65,7 +71,7 @@ function withFailedRestoreNote(
       `${formatSeconds(atMs)}, which ${problem}; the library then relies on the earlier state`
     );
   });
-  return notes.length > 0 ? { ...failure, notes: [...notes, ...(failure.notes ?? [])] } : failure;
+  return withNotes(failure, notes, "first");
 }
 
 function problemOf({ server, atMs, result }: Restore, record: ClusterRecord): string | undefined {

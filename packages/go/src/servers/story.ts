@@ -1,7 +1,13 @@
 // Adds the story of the guilty operation to a failure of real servers.
 
 import { type Anomaly, anomalyBehind, minWaitMs, withStory } from "@raft-stress/checks/operations";
-import { type Lead, leadAt, leadsIn, type RunFailure, withFindings } from "@raft-stress/results";
+import {
+  type Lead,
+  leadAt,
+  type RunFailure,
+  withFindings,
+  withObserved,
+} from "@raft-stress/results";
 import {
   appliesOf,
   isAt,
@@ -27,13 +33,12 @@ export function withOperationStory(
   const anomaly = anomalyOf(failure, history, rejected, record);
   const told = withStory(failure, history, anomaly);
   const leads = [
-    ...leadsIn(told),
+    ...(told.findings.leads ?? []),
     ...(anomaly ? [] : [...restoreLeads(history, rejected), ...replyLeads(rejected)]),
     ...(failure.id?.check === "replica-divergence" ? outlierLeads(history, failure) : []),
   ];
   if (leads.length === 0) return failure;
-  const observed = { ...told.observed, hasCode: true };
-  return withFindings({ ...told, observed }, { kind: "leads", leads });
+  return withFindings(withObserved(told, { hasCode: true }), { leads });
 }
 
 function anomalyOf(

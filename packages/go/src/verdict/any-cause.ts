@@ -4,10 +4,12 @@ import {
   plainText,
   pytestError,
   pythonTraceback,
+  runFailure,
   rustPanic,
   sanitizerSummary,
   stackWithAt,
   withFormer,
+  withFurtherFailures,
 } from "@raft-stress/results";
 import { ginkgoFailure, goPanic, goRace } from "./failure.ts";
 import { fatalOfOneLine, labFatal } from "./lab-fatal.ts";
@@ -49,8 +51,8 @@ function withOtherErrors(found: NewFailure, errors: readonly NewFailure[]): NewF
   const notes = [`the first cause of this run is: ${found.reason.split("\n", 1)[0]}`];
   const others = errors
     .filter(({ cause }) => cause !== found.cause)
-    .map((each) => ({ ...each, kind: "failed", isSecondary: true, notes }) as const);
-  return others.length === 0 ? found : { ...found, further: [...(found.further ?? []), ...others] };
+    .map((each) => runFailure({ ...each, kind: "failed", isSecondary: true, notes }));
+  return withFurtherFailures(found, others);
 }
 
 function labFatalWithFormer(output: string, isLog?: IsLog): NewFailure | undefined {

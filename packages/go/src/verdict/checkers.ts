@@ -1,6 +1,11 @@
 // The checkers that judge every Go test on the virtual clock.
 
-import type { Verdict } from "@raft-stress/results";
+import {
+  type Verdict,
+  withDescription,
+  withFurtherFailures,
+  withNotes,
+} from "@raft-stress/results";
 import { type Checker, type FinishedRun, judge } from "./checker.ts";
 import { failingCall } from "./failing-call.ts";
 import { hasFailed, raceReport, timeoutPanic } from "./failure.ts";
@@ -30,8 +35,8 @@ function withWhatRaceHides(found: Verdict | undefined, output: string): Verdict 
   const other = failure ?? /^panic: (?!raft-stress).*/m.exec(output)?.[0];
   if (other === undefined) return found;
   const notes = [...(found.failure.notes ?? []), `the test also fails: ${other}`];
-  const further = found.failure.further?.map((race) => ({ ...race, notes }));
-  return { ...found, failure: { ...found.failure, notes, ...(further && { further }) } };
+  const further = found.failure.further?.map((race) => withDescription(race, { notes }));
+  return { ...found, failure: { ...found.failure, notes, further } };
 }
 
 /** For tests whose own checkers come before `endCheckers`, but must not hide a data race. */
@@ -58,14 +63,13 @@ function checkTimeout({ run, output, context }: FinishedRun): Verdict | undefine
   if (found.failure!.kind === "race") return found;
   // It is reported only if the first failure is accepted, which must not hide it.
   const notes = [`the first cause of this run is: ${found.failure!.reason.split("\n")[0]}`];
-  const later = { ...hang().failure!, isSecondary: true, notes };
+  const later = withDescription(hang().failure!, { isSecondary: true, notes });
   const { failure } = withNote(found, `the test then hangs: ${later.reason.split("\n")[0]}`);
-  return { ...found, failure: { ...failure!, further: [...(failure!.further ?? []), later] } };
+  return { ...found, failure: withFurtherFailures(failure!, [later]) };
 }
 
 function withNote(found: Verdict, note: string): Verdict {
-  const failure = found.failure!;
-  return { ...found, failure: { ...failure, notes: [...(failure.notes ?? []), note] } };
+  return { ...found, failure: withNotes(found.failure!, [note]) };
 }
 
 /** See raftStressFailNow in runtime/library/testing. */

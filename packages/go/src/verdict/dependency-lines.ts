@@ -1,6 +1,6 @@
 // Names the module of each line that is in a dependency. Ids and causes keep their bare file names,
 // because they are stored.
-import { locationsOf, type RunFailure } from "@raft-stress/results";
+import { locationsOf, nonEmpty, type RunFailure, withFindings } from "@raft-stress/results";
 import { callsIn, isDependencyFrame, lineOf, qualifiedLineOf } from "./frames.ts";
 
 /** Qualifies the lines in a failure's reason and headline. `output` has the run's stacks. */
@@ -15,13 +15,11 @@ export function withDependencyLines(failure: RunFailure, output: string): RunFai
     });
   const dependencyLines = locationsOf(id).filter((each) => qualify(each) !== each);
   const [first = ""] = reason.split("\n");
+  const [line] = dependencyLines;
   return {
-    ...failure,
+    ...withFindings(failure, { dependencyLines: nonEmpty(dependencyLines) }),
     reason: qualify(reason),
-    ...(further && { further: further.map((each) => withDependencyLines(each, output)) }),
-    ...(dependencyLines[0] && {
-      dependencyLines,
-      headline: qualify(headline ?? (first.includes(dependencyLines[0]) ? first : cause)),
-    }),
+    further: further?.map((each) => withDependencyLines(each, output)),
+    headline: line ? qualify(headline ?? (first.includes(line) ? first : cause)) : headline,
   };
 }

@@ -4,9 +4,13 @@ import {
   idAt,
   lateLogCause,
   type NewFailure,
+  nonEmpty,
   positionText,
+  runFailure,
   type Site,
+  withDescription,
   withFormer,
+  withFurtherFailures,
 } from "@raft-stress/results";
 import {
   belowFirstPanic,
@@ -36,14 +40,18 @@ export function goPanic(output: string): NewFailure | undefined {
   const panicSites = stackSites(belowFirstPanic(frames));
   const sites = panicSites.toSpliced(1, 0, ...closer.map((frame) => siteOf("closed", frame)));
   const found = withoutLateText(causeOf(message, innermost(callsIn(text))));
-  return { ...found, ...(sites.length > 0 && { sites }) };
+  return { ...found, sites: nonEmpty(sites) };
 }
 
 /** A goroutine that outlives its test is one bug, whatever it logs then, and wherever. */
 function withoutLateText(failure: NewFailure): NewFailure {
   const cause = lateLogCause(failure.cause);
   if (cause === undefined) return failure;
-  return withFormer({ ...failure, id: { message: cause }, cause }, "lateLog", failure);
+  return withFormer(
+    withDescription(failure, { id: { message: cause }, cause }),
+    "lateLog",
+    failure,
+  );
 }
 
 /**
@@ -78,7 +86,8 @@ export function goRace(output: string): NewFailure | undefined {
   const [first, ...further] = races.filter(
     (race, i) => races.findIndex(({ cause }) => cause === race.cause) === i,
   );
-  return further.length === 0 ? first : { ...first!, further };
+  const others = further.map((race) => runFailure({ ...race, kind: "other" }));
+  return first && withFurtherFailures(first, others);
 }
 
 /** The cause has the two accesses in alphabetical order, because Go may report either one first. */

@@ -1,6 +1,6 @@
 // Parses `Fatal: no leader` and the source locations that follow it, as printed by the labs since
 // 2025. The last location is in the test.
-import { causeOf, type NewFailure } from "@raft-stress/results";
+import { causeOf, type NewFailure, nonEmpty } from "@raft-stress/results";
 import { failingCall } from "./failing-call.ts";
 import { messageLines, restOfMessage } from "./messages.ts";
 import { stackSites } from "./sites.ts";
@@ -46,6 +46,9 @@ function locatedFatal(text: string, locationLines: string, output: string): NewF
   // In a goroutine of the tester, the last location is the same for all of its checks.
   const location = isTesterCheck && !last.includes("_test.go:") ? first : last;
   const located = causeOf(text, { location });
-  const failure = isTesterCheck ? { ...causeOf(text), reason: located.reason } : located;
-  return { ...failure, ...(sites.length > 0 && { sites }) };
+  return {
+    ...(isTesterCheck ? causeOf(text) : located),
+    reason: located.reason,
+    sites: nonEmpty(sites),
+  };
 }

@@ -6,6 +6,7 @@ import {
   lastError,
   lastErrorLine,
   type NewFailure,
+  nonEmpty,
   type Site,
   unspecificCause,
   withFormer,
@@ -118,7 +119,7 @@ export function goTestFailure(output: string, isLog?: IsLog): NewFailure | undef
   const isCall = frames.some((frame) => lineOf(frame) === found.place);
   const first = isCall ? atUsersCall(found, frames) : found;
   const sites = known ? sitesOf(first, call) : [];
-  return { ...failureOf([first, ...repeats]), ...(sites.length > 0 && { sites }) };
+  return { ...failureOf([first, ...repeats]), sites: nonEmpty(sites) };
 }
 
 /** The messages have one cause. */
@@ -127,12 +128,12 @@ function failureOf(messages: readonly Message[]): NewFailure {
   const { id, cause, reason, rest } = causeOfMessage(first);
   const subtests = [...new Set(messages.flatMap(({ test }) => (test?.includes("/") ? test : [])))];
   const former = first.libraryPlace && causeOfMessage({ ...first, place: first.libraryPlace });
-  const failure = {
+  const failure: NewFailure = {
     id,
     cause,
     reason: first.test?.includes("/") ? `${reason} in ${first.test}` : reason,
     ...rest(),
-    ...(subtests.length > 0 && { subtests }),
+    subtests: nonEmpty(subtests),
   };
   return former ? withFormer(failure, "assertionLibrary", former) : failure;
 }
@@ -229,12 +230,15 @@ export function excerptOf(lines: readonly string[]): readonly string[] {
 }
 
 /** Returns the fields of a failure for the lines that follow the headline of its message. */
-export function restOfMessage(headline: string, lines: readonly string[]) {
+export function restOfMessage(
+  headline: string,
+  lines: readonly string[],
+): Pick<NewFailure, "excerpt" | "wholeMessage"> {
   const excerpt = excerptOf(lines);
   const isCut = excerpt.some((line, i) => line !== lines[i]);
   return {
-    ...(excerpt.length > 0 && { excerpt }),
-    ...(isCut && keptMessage([headline, ...lines].join("\n"))),
+    excerpt: nonEmpty(excerpt),
+    wholeMessage: isCut ? keptMessage([headline, ...lines].join("\n")) : undefined,
   };
 }
 

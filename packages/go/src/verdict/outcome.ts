@@ -1,8 +1,8 @@
 import {
-  type FailureKind,
   foundBy,
   idAt,
   type NewFailure,
+  type ProcessKind,
   type Verdict,
   verdict,
 } from "@raft-stress/results";
@@ -87,10 +87,14 @@ function findFailure(exitCode: number | undefined, output: string, context: Verd
   // The output of a Go test shows how it ended, so the exit status adds nothing.
   const isSelfExplanatory = context.isGo && (kind !== "failed" || output.includes("--- FAIL"));
   if (isSelfExplanatory) return verdict(kind, found);
-  return verdict(kind, { ...found, reason: `${found.reason} (${status})`, exitStatus: exitCode });
+  return verdict(
+    kind,
+    { ...found, reason: `${found.reason} (${status})` },
+    { exitStatus: exitCode },
+  );
 }
 
-function failedKind(text: string): FailureKind {
+function failedKind(text: string): ProcessKind {
   if (goOutOfMemory.test(text)) return "memory";
   if (raceReport.test(text)) return "race";
   const hasPanicked = /^thread '.*' .*panicked at /m.test(text) || goPanicOffset(text) !== -1;

@@ -4,10 +4,14 @@ import type { RunEnd, StopReason } from "@raft-stress/engine/run/runner";
 import {
   type Identity,
   idAt,
+  isViolation,
   type RunFailure,
   type Verdict,
   verdict,
+  withContext,
+  withDescription,
   withFormer,
+  withFurtherFailures,
 } from "@raft-stress/results";
 import type { FinishedRun } from "./checker.ts";
 import { failingCall } from "./failing-call.ts";
@@ -53,7 +57,7 @@ export function failureBeforeStop({
   const sentence = `${lineOf(failed)}: the test fails here, and goes on until ${until}`;
   const id = { check: `failed-before-stop/${run.stopped}`, location: lineOf(failed) };
   const isStoppedByFor = run.stopped === "late";
-  return verdict("failed", { id, cause: sentence, sites: stackSites(frames), isStoppedByFor });
+  return verdict("failed", { id, cause: sentence, sites: stackSites(frames) }, { isStoppedByFor });
 }
 
 /** Like the invariants, these checks judge what has happened so far, however the run goes on. */
@@ -75,12 +79,11 @@ export function verdictBeforeStop(
   const hasValidReports =
     reason !== undefined && reason in harmlessStops && reason !== "unreadable";
   if (!hasValidReports || found.failure === undefined) return undefined;
-  const isCertain = ({ kind, id }: RunFailure) =>
-    kind === "violation" || safetyChecks.includes(id?.check ?? "");
+  const isCertain = (failure: RunFailure) =>
+    safetyChecks.includes(failure.id?.check ?? "") || isViolation(failure);
   const { further: all = [], ...first } = found.failure;
   if (!isCertain(first)) return undefined;
-  const further = all.filter(isCertain);
-  return { ...found, failure: { ...first, ...(further.length > 0 && { further }) } };
+  return { ...found, failure: withFurtherFailures(first, all.filter(isCertain)) };
 }
 
 /** Whether the output shows another failure besides the verdict's. A retry must not hide it. */
@@ -136,11 +139,9 @@ export function checkLimits(finished: FinishedRun): Verdict | undefined {
 function lateVerdict(finished: FinishedRun, late: Identity): Verdict {
   const { output } = finished;
   const found = timeLimitVerdict({ ...finished, output: withoutOwnHeading(output) });
-  const texts = found.failure!.id?.check === timeLimitCheck && {
-    headline: late.cause,
-    reason: late.cause,
-  };
-  const failure = { ...found.failure!, ...texts, isStoppedByFor: true };
+  const text = found.failure!.id?.check === timeLimitCheck ? late.cause : undefined;
+  const described = withDescription(found.failure!, { headline: text, reason: text });
+  const failure = withContext(described, { isStoppedByFor: true });
   const former = stuckVerdict(output)?.failure ?? late;
   return { ...found, failure: withFormer(failure, "hangAtEndOfFor", former) };
 }

@@ -1,6 +1,14 @@
 // Finds out why a test reached its limit of virtual time, from the stacks that Go prints then.
 
-import { idAt, type NewFailure, type Verdict, verdict, withFormer } from "@raft-stress/results";
+import {
+  type HungTest,
+  idAt,
+  type NewFailure,
+  type Verdict,
+  verdict,
+  withDescription,
+  withFormer,
+} from "@raft-stress/results";
 import { isAllBlocked } from "./blocked.ts";
 import type { FinishedRun } from "./checker.ts";
 import { guessedDeadlock } from "./deadlock.ts";
@@ -31,7 +39,8 @@ export function timeLimitVerdict(finished: FinishedRun): Verdict {
   const hang = { ...finished, all, main: testGoroutine(all, context.test), isBlocked };
   if (/^raft-stress: ending the run early/m.test(output)) return earlyVerdict(hang);
   const found = hangVerdict(hang);
-  const failure = { sites: locateTest(hang.main).sites, ...found.failure! };
+  const sites = found.failure!.sites ?? locateTest(hang.main).sites;
+  const failure = withDescription(found.failure!, { sites });
   return { ...found, failure: withFormer(failure, "provenDeadlock", ...guessedFailures(hang)) };
 }
 
@@ -57,7 +66,7 @@ function earlyVerdict(hang: Hang): Verdict {
   const unknown = { id: idAt("deadlock", position), cause: `deadlock${where}` };
   const found = longLockWait(hang) ?? oldestLockWait(hang, 0) ?? unknown;
   const atLimit = hang.context.limit === labLimit ? hangVerdict(hang).failure : undefined;
-  const failure = { ...found, sites, notes: [endedEarly] };
+  const failure: Omit<NewFailure, "reason"> = { ...found, sites, notes: [endedEarly] };
   return verdict("deadlock", withFormer(failure, "earlyDeadlock", atLimit));
 }
 
@@ -80,15 +89,15 @@ function allBlocked({ main, all }: Hang): NewFailure {
   return { ...found, sites: [...sites, ...hangSites(main, all, 0)] };
 }
 
-function timeout({ main, all, run, context }: Hang): NewFailure {
+function timeout({ main, all, run, context }: Hang): NewFailure & Omit<HungTest, "kind"> {
   const { where, position, sites } = locateHang(all, context.test, run.virtualMs);
   const cause = `still running after ${context.limit} of virtual time (--timeout)${where}`;
   const waitedMs = main && main.state !== "sleep" ? main.waitedMs || main.minutes * 60_000 : 0;
-  const since = waitedMs > 0 &&
-    run.virtualMs !== undefined && {
-      waitedSinceMs: Math.max(0, Math.round(run.virtualMs - waitedMs)),
-    };
-  return { id: idAt(timeLimitCheck, position), cause, reason: cause, sites, ...since };
+  const waitedSinceMs =
+    waitedMs > 0 && run.virtualMs !== undefined
+      ? Math.max(0, Math.round(run.virtualMs - waitedMs))
+      : undefined;
+  return { id: idAt(timeLimitCheck, position), cause, reason: cause, sites, waitedSinceMs };
 }
 
 /** Returns the failures that the lengths of the waits alone suggest. */

@@ -1,8 +1,8 @@
-import { findingOf, type RunFailure, type Verdict } from "@raft-stress/results";
+import type { Verdict } from "@raft-stress/results";
 import { Trace } from "@raft-stress/timeline/trace";
 import { tracePacket } from "@raft-stress/timeline/trace-packet";
 import { expect, it } from "vitest";
-import { byKind } from "../../../results/test/findings.ts";
+import { type FlatFailure, failureWith, flat } from "../../../results/test/flat-failure.ts";
 import { categorize } from "../../src/lab/explain/rules/categories.ts";
 import { explainMessages } from "../../src/lab/explain/rules/messages.ts";
 
@@ -26,14 +26,14 @@ function recorded() {
 }
 
 function explanationFor(
-  failure: RunFailure,
+  failure: FlatFailure,
   outcome: Verdict["outcome"] = "fail",
   isComplete = true,
   seconds = 10,
 ) {
   const job = { test: "TestBasicAgree2B", iteration: 0, seed: "0000000000000001" };
-  const result = { job, outcome, seconds, realMs: 10, failure };
-  return findingOf(explainMessages(result, recorded(), isComplete).failure, "explanation");
+  const result = { job, outcome, seconds, realMs: 10, failure: failureWith(failure) };
+  return explainMessages(result, recorded(), isComplete).failure?.findings.explanation;
 }
 
 const sentenceFor = (...given: Parameters<typeof explanationFor>) =>
@@ -91,12 +91,12 @@ it("explains a command that a killed server delivered after its successor had st
   const detail = { kind: "apply", isSnapshot: false, isKilled: true } as const;
   trace.line("APPL", 1, "50: x", { ...detail, index: 50 });
   const explained = (reason: string) => {
-    const failure = { cause: reason, reason, kind: "failed" } as const;
+    const failure = failureWith({ cause: reason, kind: "failed" });
     const job = { test: "TestPersist12C", iteration: 0, seed: "0000000000000001" };
     const result = { job, outcome: "fail", seconds: 1, realMs: 1, failure } as const;
     return explainMessages(result, trace.entries, true).failure!;
   };
-  const { cause, explanation } = byKind(explained("server 1 apply out of order: index 50 after 0"));
+  const { cause, explanation } = flat(explained("server 1 apply out of order: index 50 after 0"));
   expect(cause).toMatch(/ \(from the killed instance of the server\)$/);
   expect(explanation?.steps.map(({ text }) => text)).toEqual([
     "crash S1",
@@ -104,9 +104,9 @@ it("explains a command that a killed server delivered after its successor had st
     "the killed instance of S1 delivered index 50",
   ]);
   // The numbers of other messages are no server and no index.
-  expect(findingOf(explained("1 of the clerks waited for 50 s"), "explanation")).toBeUndefined();
+  expect(explained("1 of the clerks waited for 50 s").findings.explanation).toBeUndefined();
   expect(
-    findingOf(explained("server 2 apply out of order: index 50 after 0"), "explanation"),
+    explained("server 2 apply out of order: index 50 after 0").findings.explanation,
   ).toBeUndefined();
 });
 
@@ -116,5 +116,9 @@ it.each([
   ["S1 delivered an empty snapshot with index 2", "wrongSnapshot"],
   ["S1 delivered a snapshot with index 2 that was taken at index 3", "wrongSnapshot"],
 ])("finds the delivery that a plan has rejected: %s", (reason, kind) => {
-  expect(categorize({ cause: "", reason, kind: "failed" })).toEqual({ kind, server: 1, index: 2 });
+  expect(categorize(failureWith({ reason, kind: "failed" }))).toEqual({
+    kind,
+    server: 1,
+    index: 2,
+  });
 });

@@ -3,7 +3,7 @@
 import { Trace } from "@raft-stress/timeline/trace";
 import { tracePacket } from "@raft-stress/timeline/trace-packet";
 import { describe, expect, it } from "vitest";
-import { byKind, having } from "../../../results/test/findings.ts";
+import { flat } from "../../../results/test/flat-failure.ts";
 import { hasNothingToApply } from "../../src/lab/explain/rules/snapshots.ts";
 import { explained, explainedFailure, recordedRunOf } from "../support/records.ts";
 import { apply } from "../support/requests.ts";
@@ -27,7 +27,7 @@ function violated(symptom: object, method: string, packets: readonly Packet[], r
   const [event, kind] = packets.at(-1)!;
   const server = kind === "request" ? 0 : 1;
   const evidence = [{ event, atMs: event, server, text: `S${server} broke it` }];
-  const failure = { kind: "violation", server, symptom, ...having({ evidence }) } as never;
+  const failure = { kind: "violation", server, symptom, evidence } as never;
   return explained("broken", records, { failure, entries: traceOf(method, packets) }).filter(
     (line) => line !== "broken.",
   );
@@ -147,8 +147,8 @@ describe("the step at which a server lost its first vote", () => {
       text: `vote ${event}`,
     }));
     const symptom = { kind: "oneVote", term: 2, votes: [1, 2] } as const;
-    const failure = { kind: "violation", server: 0, symptom, ...having({ evidence }) } as const;
-    const { explanation } = byKind(
+    const failure = { kind: "violation", server: 0, symptom, evidence } as const;
+    const { explanation } = flat(
       explainedFailure("broken", `S0 0 boot null\n${records}`, { failure }),
     );
     const steps = explanation!.steps.filter(({ breaksRule }) => breaksRule);
@@ -211,7 +211,7 @@ it("shows a restart between two votes", () => {
     kind: "violation",
     server: 0,
     symptom: { kind: "oneVote" },
-    ...having({ evidence }),
+    evidence,
   } as never;
   const records = `S0 0 boot null
     S0/a 220 set "rf.votedFor", 2
@@ -311,9 +311,9 @@ describe("a restart", () => {
 describe("a cluster without progress", () => {
   const stalled = (explanation: object, records: string, entries = traceOf("RequestVote", [])) =>
     explained("expected one leader, got none", records, {
-      failure: having({
+      failure: {
         explanation: { sentence: "no leader", facts: [], steps: [], ...explanation },
-      }),
+      },
       entries: entries.slice(1),
       unreadable: ["Other"],
     });
@@ -348,7 +348,7 @@ describe("a cluster without progress", () => {
 
   it("does not take a server for late that has restarted from its snapshot", () => {
     const evidence = (length: number) => ({
-      failure: { findings: [{ kind: "explanation", stalled: { server: 0, part: "lastApplied" } }] },
+      failure: { findings: { explanation: { stalled: { server: 0, part: "lastApplied" } } } },
       entries: [],
       run: recordedRunOf(`S0 1 boot T("Persister", {snapshot: {"#length": ${length}}})`),
     });

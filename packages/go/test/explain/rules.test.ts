@@ -1,7 +1,6 @@
 // Each rule of the explanations, from a short text of records; ../support/records.ts has the
 // format.
 
-import { findingOf } from "@raft-stress/results";
 import { entriesOf } from "@raft-stress/timeline";
 import { describe, expect, it } from "vitest";
 import { messageText } from "../../src/lab/explain/describe/steps.ts";
@@ -213,7 +212,7 @@ it("finds Puts that have taken effect although they were refused, or share a ver
   };
   const read = 'reader 0 begin "Get", "k"\nreader 0 end "mine", 5, "OK"';
   const first = (records: string) =>
-    findingOf(explainedFailure("Wrong number of puts", records), "story")?.sentence;
+    explainedFailure("Wrong number of puts", records).findings.story?.sentence;
   expect(first(put("clerk", "mine", "ErrVersion") + read)).toBe(
     `a clerk's Put("k", "mine", 4) returned "ErrVersion", but Get("k") returned its value`,
   );
@@ -372,7 +371,7 @@ describe("goroutines that wait", () => {
       @5413 S0 6 leave`;
     const stacks = waiting(20, "sync.Mutex.Lock", lock(20));
     expect(
-      findingOf(explainedFailure("timed out", records, { stacks }), "explanation")!.steps,
+      explainedFailure("timed out", records, { stacks }).findings.explanation!.steps,
     ).toMatchObject([{ event: 0, atMs: 413 }]);
   });
 

@@ -1,8 +1,7 @@
 // Which operation a lab's report follows; ../support/records.ts has the format of the texts.
 
-import { findingOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
-import { byKind } from "../../../results/test/findings.ts";
+import { flat } from "../../../results/test/flat-failure.ts";
 import { explained, explainedFailure } from "../support/records.ts";
 import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
 
@@ -52,11 +51,11 @@ it("shows a waiter that was registered after its command had been applied", () =
       `${submit(1, between, "ErrWrongLeader")}\nclerk 1 begin "Submit", 2\nclerk 9 end "OK"`,
     );
   const late = failure(`${apply("S0/a", 1, "1")}\n${register}`);
-  expect(findingOf(late, "story")!.sentence).toBe(
+  expect(late.findings.story!.sentence).toBe(
     `the test's Submit(1) was applied, but returned "ErrWrongLeader"`,
   );
-  expect(findingOf(late, "leads")!.leads[0]!.place).toMatch(/kv.go:4$/);
-  expect(findingOf(failure(`${register}\n${apply("S0/a", 1, "5")}`), "story")).toBeUndefined();
+  expect(late.findings.leads![0]!.place).toMatch(/kv.go:4$/);
+  expect(failure(`${register}\n${apply("S0/a", 1, "5")}`).findings.story).toBeUndefined();
 });
 
 it("says that the servers which a clerk asks are down, unless they have restarted", () => {
@@ -84,7 +83,7 @@ it("follows the call in which the test waits, and not one in the minority of a p
     test 1 call -2, "KV.Get", T("Args", {})
     @5000 S0 1 leave`;
   const stacks = "goroutine 2 [chan receive]:\nlab/kv.TestPartition()\n\t/lab/kv_test.go:9\n\n";
-  const { story } = byKind(
+  const { story } = flat(
     explainedFailure("late", records, { failure: { kind: "timeout" }, stacks }),
   );
   expect(story!.sentence).toContain('has waited for Get("k")');
@@ -114,7 +113,7 @@ server: ["kv",0,1,false]\nwaited: 20 ms\n\n`;
 
 describe("a write that a read lacks", () => {
   const sentence = (records: string) =>
-    findingOf(explainedFailure("wrong", records + get("S1", "")), "story")?.sentence;
+    explainedFailure("wrong", records + get("S1", "")).findings.story?.sentence;
 
   it("may have reached the reader only in a snapshot", () => {
     const snapshot = 'S1/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: 4})';
@@ -126,7 +125,7 @@ describe("a write that a read lacks", () => {
   it("is followed on the reader, and not on the server that acknowledged it", () => {
     const again = `S1/b 0 boot null\n${apply("S1/b", 1, op("(one)"))}`;
     const records = `${append("(one)", 1)}\n${apply("S1/a", 1, op("(one)"))}\n${again}`;
-    const { story } = byKind(explainedFailure("wrong", records + get("S1", "")));
+    const { story } = flat(explainedFailure("wrong", records + get("S1", "")));
     expect(story!.steps.map(({ text }) => text.split(",")[0])).toEqual([
       "S1 applied it as entry 1",
       "S1 applied it again as entry 1",
@@ -151,14 +150,11 @@ describe("a write that a read lacks", () => {
 
 it("tells the replay of a log from an entry that is executed twice", () => {
   const story = (between: string) =>
-    findingOf(
-      explainedFailure(
-        "wrong",
-        `${append("(one)", 1)}\n${between}
+    explainedFailure(
+      "wrong",
+      `${append("(one)", 1)}\n${between}
       ${apply("S0/a", 1, op("(one)"))}\n${write("(one)")}${get("S0", "(one)")}`,
-      ),
-      "story",
-    );
+    ).findings.story;
   expect(story("")!.sentence).toContain("took effect twice");
   expect(story("S0/a 0 boot null")).toBeUndefined();
 });
@@ -168,9 +164,9 @@ it("finds a handler that repeats a write, although the message lacks the value",
   const records = append("(one)", 1, `${write("(one)")}\n${again}`) + get("S0", "(one)(one)");
   const output = "duplicate element (one) in Append result\n";
   const reason = "Get returned a value in which a part occurs twice";
-  expect(
-    findingOf(explainedFailure(reason, records, { output }), "leads")!.leads[0]!.text,
-  ).toContain("S0 executed it in its handler");
+  expect(explainedFailure(reason, records, { output }).findings.leads![0]!.text).toContain(
+    "S0 executed it in its handler",
+  );
 });
 
 it("finds a read that was answered before its own entry was applied", () => {
@@ -190,7 +186,7 @@ it("does not take a store for the replica whose label it has got", () => {
     S0/h 0 answer -2, T("Reply", {Err: "OK"})
     clerk 1 return -2, true, T("Reply", {Err: "OK"})
     clerk 0 end${get("S0", "two").replace('"Get", "k"', '"Get", "j"')}`;
-  const sentence = (text: string) => findingOf(explainedFailure("wrong", text), "story")?.sentence;
+  const sentence = (text: string) => explainedFailure("wrong", text).findings.story?.sentence;
   expect(sentence(records)).toBeUndefined();
   expect(sentence(records.replace("200 handle", "2 handle"))).toContain("no replica applied it");
 });
@@ -207,9 +203,7 @@ it.each([
     S0/h 0 answer -1, T("Reply", {Err: "OK"})
     clerk 1 return -1, true, T("Reply", {Err: "OK"})
     clerk 0 end${get("S0", "one")}`;
-  expect(
-    findingOf(explainedFailure("the last change is missing", records), "story"),
-  ).toBeUndefined();
+  expect(explainedFailure("the last change is missing", records).findings.story).toBeUndefined();
 });
 
 it("follows a service without Raft through its handlers", () => {

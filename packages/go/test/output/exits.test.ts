@@ -98,7 +98,7 @@ it("identifies a silent failure by its status, unless that is 1", () => {
 });
 
 it("keeps the status of a command that is no Go test", () => {
-  expect(judgeFailure(3, fail, { ...context, isGo: false }).failure?.exitStatus).toBe(3);
+  expect(judgeFailure(3, fail, { ...context, isGo: false }).failure?.context.exitStatus).toBe(3);
 });
 
 it("tells a timeout in real time from a long wait for a lock", () => {

@@ -1,6 +1,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { invariantOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import type { GoRun } from "../../src/go-run.ts";
 import { checkViolation } from "../../src/raft/violation.ts";
@@ -97,7 +98,7 @@ it.each([
   const panic = "panic: an invariant of Raft is violated";
   const output = () => `${panic} by the reply of lab/raft.(*Raft).RequestVote (raft.go:9)`;
   const { failure } = judgeVirtualRun(run, output, context);
-  expect(failure?.place).toBe(place);
+  expect(invariantOf(failure)!.place).toBe(place);
 });
 
 it("the cause of os.Exit is its line, whatever was printed before", () => {

@@ -25,7 +25,7 @@ it.each(["busy", "unsimulated", "late"])("a run stopped as %s keeps its failures
   expect(causeIn(error)).toMatch(/^a_test.go:5: the test fails here/);
   expect(causeIn("working\n")).toBeUndefined();
   const { failure } = failureBeforeStop({ run: { stopped } as RunEnd, output: error })!;
-  expect(failure!.isStoppedByFor).toBe(stopped === "late");
+  expect(failure!.context.isStoppedByFor).toBe(stopped === "late");
 });
 
 it.each(["busy", "unsimulated", "late"])("a run stopped as %s keeps its violations", (stopped) => {
@@ -33,7 +33,7 @@ it.each(["busy", "unsimulated", "late"])("a run stopped as %s keeps its violatio
     verdictBeforeStop({ run: { stopped } as RunEnd, output: "" }, { failure } as never)?.failure;
   const limit = { kind: "timeout", id: { check: `limit/${stopped}` } };
   const assertion = { kind: "failed", id: { check: "assertion" } };
-  expect(kept({ kind: "violation" })).toEqual({ kind: "violation" });
+  for (const kind of ["invariant", "divergence"]) expect(kept({ kind })).toEqual({ kind });
   expect(kept({ ...assertion, further: [limit] })).toEqual(assertion);
   for (const check of ["linearizability", "lost-write", "unwritten-value", "refused-write"])
     expect(kept({ id: { check }, further: [assertion] })?.further, check).toEqual([assertion]);
@@ -143,7 +143,7 @@ it("a timeout is not retried on a faster machine if the run has failed before", 
 });
 
 it("unreadable reports prove no violation, but the output still counts", () => {
-  const found = { failure: { kind: "violation" } } as never;
+  const found = { failure: { kind: "invariant" } } as never;
   const run = { stopped: "unreadable" } as RunEnd;
   expect(verdictBeforeStop({ run, output: "" }, found)).toBeUndefined();
   expect(verdictBeforeStop({ run, output: race }, found)).toBe(found);

@@ -1,4 +1,4 @@
-import { findingOf, invariants } from "@raft-stress/results";
+import { invariants } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { stateInvariants } from "../../src/raft/state-invariants.ts";
 import { statesOf } from "../../src/servers/own-raft/states.ts";
@@ -88,7 +88,7 @@ describe("a broken Raft", () => {
       .campaign(2, 2)
       .write(2, { role: "leader" }, "bug")
       .update(2, { log: [1, 2] });
-    expect(findingOf(run.check(reading).failure, "explanation")?.steps.at(-1)).toMatchObject({
+    expect(run.check(reading).failure?.findings.explanation?.steps.at(-1)).toMatchObject({
       text: "S2 became leader in term 2 (bug)",
       place: "raft.go:3",
     });

@@ -7,7 +7,7 @@
 // is a struct. Line 0 is outside the user's code, line 100 in another file, and line 200 in Raft.
 
 import { type RunFailure, withStorySteps } from "@raft-stress/results";
-import { byKind } from "../../../results/test/findings.ts";
+import { type FlatFailure, failureWith, flat } from "../../../results/test/flat-failure.ts";
 import type { GoRun } from "../../src/go-run.ts";
 import { explainFailure } from "../../src/lab/explain/index.ts";
 import { RecordedRun } from "../../src/lab/explain/run/recorded-run.ts";
@@ -53,11 +53,11 @@ export const recordedRunOf = (text: string) =>
 
 interface More extends Pick<GoRun, "stacks" | "entries" | "unreadable" | "endpoints"> {
   readonly output?: string;
-  readonly failure?: Partial<RunFailure>;
+  readonly failure?: FlatFailure;
 }
 
 export function explainedFailure(reason: string, text: string, more: More = {}): RunFailure {
-  const failure = { kind: "failed", cause: reason, reason, ...more.failure } as const;
+  const failure = failureWith({ kind: "failed", cause: reason, reason, ...more.failure });
   const run = { ...more, ...(text && { notes: Buffer.from(recordsOf(text)) }) };
   const verdict = { outcome: "fail", seconds: 99, failure } as const;
   return explainFailure(verdict, run, more.output ?? "").failure!;
@@ -68,7 +68,7 @@ const clausesOf = (text: string) => (text.length > 105 ? text.split(/(?<=,) (?=a
 
 /** Returns the sentence unless it is the test's own, the facts, and the steps with their lines. */
 export function explained(reason: string, text: string, more: More = {}): readonly string[] {
-  const { explanation, story } = byKind(explainedFailure(reason, text, more));
+  const { explanation, story } = flat(explainedFailure(reason, text, more));
   const { sentence = reason, facts = [], steps = [] } = explanation ?? {};
   return [
     ...(sentence === reason ? [] : [sentence]),

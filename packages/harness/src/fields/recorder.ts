@@ -432,7 +432,8 @@ export class TimelineRecorder implements StepSink {
     const error = timeline.entries.find(
       (it) => it.topic === "ERRO" && it.content === failure?.reason,
     );
-    const line = failure?.excerpt && /^.+?:\d+(?=:\d+)/.exec(failure.place!);
+    const line =
+      failure?.kind === "error" && failure.excerpt && /^.+?:\d+(?=:\d+)/.exec(failure.place!);
     if (error && line) Object.assign(error, { stack: this.#builder.stackOf([line[0]]) });
     const isShown = ({ path: [root] }: Change) =>
       root === undefined || this.#shown.has(root) || this.#setup.scope.query?.field !== undefined;

@@ -1,3 +1,4 @@
+import { invariantOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import type { IterationResult } from "../../src/run-types.ts";
 import { fixedLeader, silent } from "../support/fixed-leader.ts";
@@ -65,7 +66,7 @@ describe("a run with adversarial scheduling", () => {
       });
       expect([
         outcome,
-        failure?.property !== undefined || /different commands/.test(failure!.cause),
+        invariantOf(failure)?.property !== undefined || /different commands/.test(failure!.cause),
       ]).toEqual(["fail", true]);
     }
   });

@@ -1,4 +1,5 @@
 import type { MakeRaft, Raft, RaftEnv, RaftView } from "@raft-stress/raft/api";
+import { invariantOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { sample } from "../../../../scripts/test-parameters.mjs";
 import { makeRaft } from "../../../raft/src/index.ts";
@@ -389,7 +390,7 @@ describe.each(Object.entries(styles))("a Raft %s", (_, raft) => {
       checks: "race",
       traceLevel: "none",
     });
-    expect(failure?.property === undefined ? "no invariant is violated" : failure.reason).toBe(
+    expect(invariantOf(failure)?.reason ?? "no invariant is violated").toBe(
       "no invariant is violated",
     );
     expect(`${outcome}: ${failure?.reason ?? ""}`).toBe("pass: ");

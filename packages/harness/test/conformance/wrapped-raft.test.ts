@@ -1,7 +1,8 @@
 import type { MakeRaft, Raft, RaftEnv, RaftView } from "@raft-stress/raft/api";
-import { findingOf } from "@raft-stress/results";
+import { invariantOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { makeRaft } from "../../../raft/src/index.ts";
+import { flat } from "../../../results/test/flat-failure.ts";
 import { run } from "../support/runs.ts";
 
 const nothing = new Uint8Array(0);
@@ -75,7 +76,7 @@ describe("the built-in Raft", () => {
     );
     expect(outcome).toBe("fail");
     expect(failure?.cause).toBe("the persisted state is too large");
-    expect(failure?.expected).toBe("fewer than 2000 bytes on each server");
+    expect(flat(failure!).expected).toBe("fewer than 2000 bytes on each server");
   });
 
   it("fails tests with restarts if it saves nothing", async () => {
@@ -90,8 +91,8 @@ describe("the built-in Raft", () => {
     const savesNothing = wrapped(withSave(() => {}));
     expect((await run("TestBasicAgree2B", savesNothing)).outcome).toBe("pass");
     const { failure } = await run("TestPersist12C", savesNothing);
-    expect(failure?.property).toBe("Stable Storage");
-    expect(findingOf(failure, "violation")?.steps?.length).toBeGreaterThan(0);
+    expect(invariantOf(failure)?.property).toBe("Stable Storage");
+    expect(invariantOf(failure)?.evidence?.length).toBeGreaterThan(0);
   });
 
   it("fails after a restart if it erases its snapshot", async () => {
@@ -116,7 +117,9 @@ describe("the built-in Raft", () => {
     const { outcome, failure } = await run("TestSnapshotBasic2D", appliesTwice, { checks });
     expect(outcome).toBe("fail");
     expect(failure?.cause).toBe("a server applied out of order");
-    expect((await run("TestBasicAgree2B", appliesTwice)).failure?.property).toBe("Apply Order");
+    expect(invariantOf((await run("TestBasicAgree2B", appliesTwice)).failure)?.property).toBe(
+      "Apply Order",
+    );
   });
 
   it.each([

@@ -1,9 +1,10 @@
+import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeRaft as builtInRaft } from "@raft-stress/raft";
 import type { MakeRaft } from "@raft-stress/raft/api";
-import { findingOf } from "@raft-stress/results";
+import { isThrown } from "@raft-stress/results";
 import { afterAll, expect, it, vi } from "vitest";
 import { atOnce, importRaft, jobOf, writeRaft } from "../../../../mutants/index.mjs";
 import { explainByExperiments } from "../../../checks/src/explain/explain.ts";
@@ -36,7 +37,8 @@ async function failureOf(name: string, test: string, wrap = (make: MakeRaft) => 
     const { failure } = await harness.runIteration(job, makeRaft, quick);
     if (failure === undefined) continue;
     const recorded = await harness.runIteration(job, makeRaft, { ...settings, record: true });
-    return { fault, failure: recorded.failure!, entries: recorded.entries! };
+    assert(isThrown(recorded.failure));
+    return { fault, failure: recorded.failure, entries: recorded.entries! };
   }
   throw new Error(`${name} was not found by ${test}`);
 }
@@ -73,7 +75,7 @@ it("the first sentences name the faults", async () => {
   const blocks: string[] = [];
   for (const [name, test] of faults) {
     const { fault, failure } = await failureOf(name, test);
-    const { sentence, facts, steps } = findingOf(failure, "explanation")!;
+    const { sentence, facts, steps } = failure!.findings.explanation!;
     const cause = steps.find(({ isCause }) => isCause);
     expectShort(sentence);
     expect(steps.length).toBeLessThanOrEqual(12);
@@ -102,7 +104,7 @@ it("without inspect(), the messages show the faults", async () => {
     ["never-stops-probing", "TestFailAgree2B"],
   ] as const) {
     const { fault, failure } = await failureOf(name, test, withoutInspect);
-    const { sentence, facts } = findingOf(failure, "explanation")!;
+    const { sentence, facts } = failure!.findings.explanation!;
     const first = facts.slice(0, 3).map((fact) => `\n  - ${fact}`);
     blocks.push(`${name}: ${fault.fault}\n${failure.cause}\n  ${sentence}${first.join("")}\n`);
   }

@@ -1,5 +1,5 @@
 import type { MakeRaft, Raft, RaftEnv } from "@raft-stress/raft/api";
-import { findingOf } from "@raft-stress/results";
+import { symptomOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { makeRaft } from "../../../raft/src/index.ts";
 import type { Explanation } from "../../../results/src/failure/explanation.ts";
@@ -52,8 +52,8 @@ function sending(change: (request: Request, env: RaftEnv, to: number) => Request
 
 async function explanationOf(test: string, raft: MakeRaft, seed = 1): Promise<Explanation> {
   const { failure } = await run(test, raft, { seed });
-  expect(findingOf(failure, "explanation"), failure?.reason).toBeDefined();
-  return findingOf(failure, "explanation")!;
+  expect(failure?.findings.explanation, failure?.reason).toBeDefined();
+  return failure!.findings.explanation!;
 }
 
 describe("explains that a cluster has no leader", () => {
@@ -231,10 +231,10 @@ it("explains too many bytes by the messages between two servers", async () => {
   );
   const { failure } = await run("TestRPCBytes2B", raft);
   expect(failure?.cause).toBe("too many RPC bytes");
-  expect(findingOf(failure, "explanation")?.sentence).toMatch(
+  expect(failure?.findings.explanation?.sentence).toMatch(
     /^expected at most 200000 bytes, got \d+ bytes\.$/,
   );
-  expect(findingOf(failure, "explanation")?.facts[0]).toMatch(
+  expect(failure?.findings.explanation?.facts[0]).toMatch(
     /^S1 has sent \d+ AppendEntries to S0 .* 22 entries/,
   );
 });
@@ -263,8 +263,7 @@ it.each(styles)("explains an old leader %s inspect() by a silence", async (_, ex
   const found = [];
   for (let seed = 1; seed <= 20; seed++) {
     const { failure } = await run("TestReElection2A", (env) => expose(raft(env)), { seed });
-    if (failure?.cause === "a leader without a majority")
-      found.push(findingOf(failure, "explanation"));
+    if (failure?.cause === "a leader without a majority") found.push(failure?.findings.explanation);
   }
   expect(found.length).toBeGreaterThan(0);
   for (const explanation of found)
@@ -289,12 +288,12 @@ describe.each(styles)("a leader %s inspect() that gives up on a follower", (_, e
 
   it("is explained where it has skipped that follower, with what it logged", async () => {
     const { failure } = await run("TestBasicAgree2B", raft, { record: true, seed: 2 });
-    const { sentence, steps } = findingOf(failure, "explanation")!;
-    const [lead] = findingOf(failure, "leads")!.leads;
+    const { sentence, steps } = failure!.findings.explanation!;
+    const [lead] = failure!.findings.leads!;
     expect(sentence).toMatch(/^S\d, the leader.* sent (?:nothing|no AppendEntries) to S1 for /);
     expect(lead).toMatchObject({ basis: "progress", server: Number(sentence[1]) });
     expect(lead!.text).toMatch(/sent AppendEntries .*, and it sent none to S1$/);
-    expect(failure!.atMs - lead!.atMs!).toBeGreaterThan(300);
+    expect(failure!.context.atMs - lead!.atMs!).toBeGreaterThan(300);
     expect(steps.map(({ text }) => text)).toContain(`S${lead!.server} logged: giving up on S1`);
   });
 });
@@ -310,13 +309,11 @@ it("explains a storm of refused requests by the leader that does not back up", a
     }),
   );
   const { failure } = await run("TestRejoin2B", raft, { record: true });
-  expect(failure!.symptom?.kind).toBe("eventStorm");
-  expect(findingOf(failure, "explanation")!.sentence).toMatch(
+  expect(symptomOf(failure)?.kind).toBe("eventStorm");
+  expect(failure!.findings.explanation!.sentence).toMatch(
     /rejects .*, and S\d does not retry below /,
   );
-  expect(findingOf(failure, "leads")!.leads[0]!.text).toMatch(
-    /received S\d's refusal of AppendEntries/,
-  );
+  expect(failure!.findings.leads![0]!.text).toMatch(/received S\d's refusal of AppendEntries/);
 });
 
 it("explains a leader that has never accepted a command", async () => {

@@ -1,8 +1,8 @@
 // Builds a failure from an error message produced by the code under test.
 import { withoutMiddle } from "../text/without-middle.ts";
+import type { Description, NewFailure } from "./description.ts";
 import { type CodePosition, idAt, positionText } from "./id.ts";
 import { currentCheckouts, maskedPart, normalised, withoutData } from "./mask.ts";
-import type { NewFailure } from "./run-failure.ts";
 
 /** Longer messages are truncated in the middle, because the reason may be at either end. */
 export const maxMessageLength = 500;
@@ -37,10 +37,8 @@ function formsOf(message: string) {
   return latest;
 }
 
-/** Returns a message for `RunFailure.wholeMessage`, without its middle if it is very long. */
-export const keptMessage = (message: string) => ({
-  wholeMessage: copyOf(withoutMiddle(message, 10_000)),
-});
+/** Returns a message for `Description.wholeMessage`, without its middle if it is very long. */
+export const keptMessage = (message: string) => copyOf(withoutMiddle(message, 10_000));
 
 const copyOf = (slice: string): string => structuredClone(slice);
 
@@ -55,12 +53,12 @@ export function unspecificCause(sentence: string): NewFailure {
 }
 
 /** Prefixes the cause and the reason of a failure with a phrase. The id does not change. */
-export function prefixed(phrase: string, failure: NewFailure): NewFailure {
+export function prefixed<F extends Description>(phrase: string, failure: F): F {
   const { cause, reason } = failure;
   return { ...failure, cause: `${phrase}: ${cause}`, reason: `${phrase}: ${reason}` };
 }
 
 /** Like `prefixed`, for a failure detected by one of raft-stress's checks. */
-export function foundBy(check: string, phrase: string, failure: NewFailure): NewFailure {
+export function foundBy<F extends Description>(check: string, phrase: string, failure: F): F {
   return { ...prefixed(phrase, failure), id: { ...failure.id, check } };
 }

@@ -48,6 +48,7 @@ export interface FormerIdentity {
 export interface Identity {
   readonly id?: FailureId | undefined;
   readonly cause: string;
+  /** Lets stored data match that has another identity for this failure. */
   readonly formerly?: readonly FormerIdentity[] | undefined;
 }
 
@@ -62,6 +63,9 @@ export function storedCauses(failure: Identity): readonly string[] {
 
 /** The `check` of a failure that is caused by an error in the user's test, not by the Raft. */
 export const testMistakeCheck = "test-mistake";
+
+/** The `check` of the failures that --check-fields finds. */
+export const replicaCheck = "replica-field";
 
 export const idFields = ["check", "rule", "component", "location", "message"] as const;
 

@@ -1,8 +1,8 @@
 // Finds the first failure in the output of programs in Rust, C, Python, JavaScript and Java.
 
 import { causeOf } from "./cause.ts";
+import type { NewFailure } from "./description.ts";
 import { withFormer } from "./former-identities.ts";
-import type { NewFailure } from "./run-failure.ts";
 
 /** Parses `thread 'main' panicked at src/main.rs:4:5:` and the message in the next line. */
 export function rustPanic(output: string): NewFailure | undefined {

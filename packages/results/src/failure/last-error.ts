@@ -1,6 +1,6 @@
 // Guesses the message of a failure in output whose format is unknown.
 import { causeOf, maxMessageLength, unspecificCause } from "./cause.ts";
-import type { NewFailure } from "./run-failure.ts";
+import type { NewFailure } from "./description.ts";
 
 /** `plainText` shows a carriage return as `\r`. Programs print one after a progress indicator. */
 const failureWords =

@@ -1,4 +1,7 @@
-import type { FailureKind, NewFailure, Outcome, RunFailure } from "./run-failure.ts";
+import type { RunContext } from "./context.ts";
+import type { NewFailure } from "./description.ts";
+import type { FailureKind } from "./detected.ts";
+import { type Outcome, type RunFailure, runFailure } from "./run-failure.ts";
 
 /** The result of a run. */
 export interface Verdict {
@@ -20,14 +23,16 @@ export interface TimedVerdict extends Verdict {
   readonly seconds: number;
 }
 
-const outcomeOf: Readonly<Record<FailureKind, Outcome>> = {
+/** The kinds that the output and the exit status of a process can show. */
+export type ProcessKind = Exclude<FailureKind, "violation">;
+
+const outcomeOf: Readonly<Record<ProcessKind, Outcome>> = {
   failed: "fail",
   panic: "crash",
   race: "fail",
   timeout: "timeout",
   deadlock: "stuck",
   spinning: "timeout",
-  violation: "fail",
   signal: "crash",
   memory: "crash",
   "no-test": "fail",
@@ -36,8 +41,9 @@ const outcomeOf: Readonly<Record<FailureKind, Outcome>> = {
 
 /** The reason defaults to the cause, and empty lists are left out. */
 export function verdict(
-  kind: FailureKind,
+  kind: ProcessKind,
   failure: Omit<NewFailure, "reason"> & { readonly reason?: string },
+  context?: Partial<RunContext>,
 ): Verdict {
   const known = Object.entries(failure).filter(([, value]) =>
     Array.isArray(value) ? value.length > 0 : value !== undefined,
@@ -45,6 +51,6 @@ export function verdict(
   const { id, cause } = failure;
   return {
     outcome: outcomeOf[kind],
-    failure: { id, cause, reason: cause, ...Object.fromEntries(known), kind },
+    failure: runFailure({ id, cause, reason: cause, ...Object.fromEntries(known), kind }, context),
   };
 }

@@ -1,8 +1,8 @@
 // What the JSON output says about a failure; docs/reference/json.md describes it. A field that is
 // not declared here is not public. runs.json stores all of these, because `merge` prints them too.
 import * as v from "valibot";
+import type { FailureKind } from "../failure/detected.ts";
 import type { LeadBasis } from "../failure/lead.ts";
-import type { FailureKind } from "../failure/run-failure.ts";
 import { fields, flag, number, text, texts, word } from "../schema/values.ts";
 
 export const id = fields(

@@ -1,8 +1,7 @@
 // The lines of --json, as docs/reference/json.md describes them. Programs depend on these names.
 // Each line also has the version `v`. A field that is undefined is left out.
 import type * as v from "valibot";
-import { findingOf } from "../failure/finding.ts";
-import type { Outcome, RunFailure } from "../failure/run-failure.ts";
+import type { Outcome } from "../failure/run-failure.ts";
 import { declaredFields, type Written } from "../schema/values.ts";
 import { jsonLine } from "../text/plain-text.ts";
 import { comparison, control, failure, id, lead, proof, state } from "./failure.ts";
@@ -122,20 +121,4 @@ export function formatJsonLine(line: JsonLine): string {
 /** Copies the public fields of a part of a failure. */
 export function publicPart<Name extends keyof typeof schemas>(name: Name, value: Part<Name>) {
   return declaredFields<v.GenericSchema>(schemas[name], value) as Part<Name>;
-}
-
-export function publicFailure(found: RunFailure): JsonFailure {
-  const { atMs, further, observed: { field, value, isStall } = {} } = found;
-  return {
-    ...publicPart("failure", {
-      ...found,
-      evidence: findingOf(found, "violation")?.steps,
-      explanation: findingOf(found, "explanation"),
-      story: findingOf(found, "story"),
-      state: findingOf(found, "state"),
-    }),
-    ...((field ?? value ?? isStall) === undefined && { observed: undefined }),
-    atMs: atMs && Number(atMs.toFixed(3)),
-    further: further?.map(publicFailure),
-  };
 }

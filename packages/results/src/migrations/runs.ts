@@ -1,9 +1,10 @@
 // Upgrades earlier versions of runs.json. Version 2 changed from release to release, so each step
 // looks for what it needs. The schema then validates the result, and drops the fields it lacks.
 
+import type { Description } from "../failure/description.ts";
+import type { Identity } from "../failure/id.ts";
 import { exitStatusSuffix } from "../failure/message.ts";
 import type { Proof } from "../failure/proof.ts";
-import type { RunFailure } from "../failure/run-failure.ts";
 import { FormatError } from "../schema/values.ts";
 import { type FactOfVersion2, upgradeFacts } from "./facts.ts";
 import { type WithFormerCauses, withFormerly, withoutFlakyMode } from "./fingerprints.ts";
@@ -27,7 +28,7 @@ interface OldTest {
   readonly coverage?: object;
 }
 
-interface OldCause extends Pick<RunFailure, "cause" | "id"> {
+interface OldCause extends Identity {
   readonly count: number;
   readonly shortest?: OldRun;
   /** Version 1 had these two instead of `shortest`. */
@@ -41,7 +42,9 @@ interface OldRun {
   readonly sources?: Readonly<Record<string, string>>;
 }
 
-interface OldFailure extends RunFailure, WithFormerCauses {
+interface OldFailure extends Omit<Description, "further">, WithFormerCauses {
+  readonly event?: number;
+  readonly further?: readonly OldFailure[];
   readonly evidence?: readonly object[];
   readonly violatingWrite?: object;
   readonly explanation?: { readonly sentence: string };
@@ -149,7 +152,7 @@ function upgradeCause(cause: OldCause): object {
   return { underLoad: 0, ...cause, ...rewordedIdentity(cause), shortest: { ...run, failure } };
 }
 
-function rewordedIdentity({ cause, id }: Pick<RunFailure, "cause" | "id">) {
+function rewordedIdentity({ cause, id }: Identity) {
   const message = id?.message && inCurrentWords(id.message);
   return { cause: inCurrentWords(cause), id: id && { ...id, message } };
 }

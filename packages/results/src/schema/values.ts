@@ -31,6 +31,20 @@ export type Read<Schema extends v.GenericSchema> = Plain<v.InferOutput<Schema>>;
 /** The data from which it is written. An optional field may be undefined. */
 export type Written<Schema extends v.GenericSchema> = Loose<v.InferOutput<Schema>>;
 
+type ValueOf<Data, Name> = Data extends unknown ? Data[Name & keyof Data] : never;
+type NameIn<Data> = Data extends unknown ? keyof Data : never;
+
+/** The names of the fields, at any depth, that a value has and a schema's data lacks. */
+export type Undeclared<Value, Data> = Value extends readonly (infer Item)[]
+  ? Undeclared<Item, ValueOf<Data, number>>
+  : Value extends object
+    ? {
+        [Name in keyof Value]-?: Name extends NameIn<Data>
+          ? Undeclared<Value[Name], ValueOf<Data, Name>>
+          : Name;
+      }[keyof Value]
+    : never;
+
 /** Copies the fields that a schema declares, at every depth, and no others. */
 export function declaredFields<Schema extends v.GenericSchema>(
   schema: Schema,

@@ -1,8 +1,8 @@
 // A failure as runs.json stores it: its public fields, and those from which a report is drawn.
 import * as v from "valibot";
 import type { RpcName, StatePart } from "../failure/action.ts";
+import type { Aspect } from "../failure/detected.ts";
 import type { Rule } from "../failure/invariant-rules.ts";
-import type { Aspect } from "../failure/run-failure.ts";
 import type { SymptomKind, SymptomValues } from "../failure/symptom.ts";
 import * as json from "../json/failure.ts";
 import { count, fields, flag, number, text, texts, word } from "../schema/values.ts";

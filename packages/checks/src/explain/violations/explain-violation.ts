@@ -1,4 +1,4 @@
-import { type Failure, type SymptomKind, violationSteps } from "@raft-stress/results";
+import { invariantOf, type SymptomKind, type ThrownFailure } from "@raft-stress/results";
 import { type Analysis, type EventFinding, eventsAt, lastChange } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
 import { impliedLogs } from "../implied-logs.ts";
@@ -23,26 +23,32 @@ import { explainTraffic } from "./traffic.ts";
 import { explainVote } from "./votes.ts";
 
 /** `server` is the one that the failure is about, or -1, and `event` is the failing one. */
-type Explain = (history: TraceHistory, server: number, event: number, failure: Failure) => Analysis;
+type Explain = (
+  history: TraceHistory,
+  server: number,
+  event: number,
+  failure: ThrownFailure,
+) => Analysis;
 
 /** Returns the events of the failed check that belong to a server, the latest first. */
-function evidenceOf(failure: Failure) {
-  return violationSteps(failure)
+function evidenceOf(failure: ThrownFailure) {
+  return (invariantOf(failure)?.evidence ?? [])
     .toReversed()
     .flatMap(({ server, event }) => (server === undefined ? [] : { server, event }));
 }
 
-function serversOf(failure: Failure): readonly number[] {
-  return [...new Set([...evidenceOf(failure), failure].flatMap(({ server }) => server ?? []))];
+function serversOf(failure: ThrownFailure): readonly number[] {
+  const involved = [...evidenceOf(failure), failure.context];
+  return [...new Set(involved.flatMap(({ server }) => server ?? []))];
 }
 
 /** Selects the events that may have made the logs of the failure's servers wrong. */
-function logCorruption(history: TraceHistory, failure: Failure): readonly EventFinding[] {
+function logCorruption(history: TraceHistory, failure: ThrownFailure): readonly EventFinding[] {
   return [
     ...history.calls.flatMap((call) => wrongRequest(history, call)),
     ...serversOf(failure).flatMap((server) => [
-      ...wrongAcceptances(history, server, failure.event),
-      ...restartLosses(history, server, failure.event),
+      ...wrongAcceptances(history, server, failure.context.event),
+      ...restartLosses(history, server, failure.context.event),
     ]),
   ];
 }
@@ -51,7 +57,7 @@ const byElections: Explain = (history, _, __, failure) => {
   const { kind, term } = failure.symptom!;
   const isQuorum = kind === "electionQuorum";
   const leaders = evidenceOf(failure)
-    .filter(({ server }) => !isQuorum || server === failure.server)
+    .filter(({ server }) => !isQuorum || server === failure.context.server)
     .filter(({ server }, i, all) => all.findIndex((each) => each.server === server) === i);
   const elections = leaders.map(({ server, event }) => electionOf(history, server, event, term));
   // A server that has stepped down may still send a leader's messages.
@@ -171,17 +177,17 @@ const diskSymptoms: readonly unknown[] = ["writeAhead", "durableQuorum", "snapsh
  * violation and has no rule.
  */
 export function explainViolation(
-  failure: Failure,
+  failure: ThrownFailure,
   history: TraceHistory,
 ): Required<Analysis> | undefined {
-  const { property, symptom, aspect, stack, event } = failure;
+  const { symptom, aspect, context } = failure;
   const kind = symptom?.kind;
-  const fallback =
-    aspect === "economy" ? byTraffic : stack === undefined ? undefined : explainError;
+  const hasStack = failure.kind === "error" && failure.stack !== undefined;
+  const fallback = aspect === "economy" ? byTraffic : hasStack ? explainError : undefined;
   const explain = (kind && explainers[kind]) ?? fallback;
-  if (property === undefined && explain === undefined) return undefined;
-  const server = failure.server ?? symptom?.server ?? -1;
-  const at = [history, server, event] as const;
+  if (failure.kind !== "invariant" && explain === undefined) return undefined;
+  const server = context.server ?? symptom?.server ?? -1;
+  const at = [history, server, context.event] as const;
   const { suspects = [], facts = [], decisions = [] } = explain?.(...at, failure) ?? {};
   // These errors corrupt a server so badly that almost any invariant may be the first to fail.
   const earlier = aspect === "economy" ? [] : [...snapshotRollback(...at), ...wrongSnapshot(...at)];

@@ -1,4 +1,4 @@
-import type { Failure } from "@raft-stress/results";
+import type { ThrownFailure } from "@raft-stress/results";
 import { groupsOf } from "../campaigns.ts";
 import { type Analysis, eventsAt, type Finding } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
@@ -8,7 +8,8 @@ import { methodOf, numberOf, resultOf, type TracedCall } from "../packets.ts";
 import { replyBefore } from "../replication-calls.ts";
 
 /** Explains excessive RPCs or bytes by the messages on the busiest link. */
-export function explainTraffic(history: TraceHistory, { symptom, atMs }: Failure): Analysis {
+export function explainTraffic(history: TraceHistory, failure: ThrownFailure): Analysis {
+  const [{ symptom }, { atMs }] = [failure, failure.context];
   const isRate = symptom?.kind === "eventStorm" || symptom?.kind === "tooManyIdleRpcs";
   const interval = Interval.sinceTime(history, isRate ? atMs - 1000 : -1, "requests");
   const entriesIn = ({ sent }: TracedCall) => numberOf(sent, "entries") ?? 0;

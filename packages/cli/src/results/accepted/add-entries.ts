@@ -148,7 +148,7 @@ function identityOf(test: NamedTest, found: CauseCount) {
     target: test.target,
     test: testNameOf(test),
     // A file of the user's may have the name of the dependency's.
-    code: found.shortest.failure?.dependencyLines ? undefined : found.code?.text,
+    code: found.shortest.failure?.findings.dependencyLines ? undefined : found.code?.text,
     ...fingerprintOf(occurrenceOf(test, found)),
   };
 }

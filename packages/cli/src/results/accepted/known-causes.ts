@@ -1,3 +1,4 @@
+import type { RunFailure } from "@raft-stress/results";
 import type { TestInfo } from "../../jobs/select.ts";
 import type { Options } from "../../options/table.ts";
 import { caseInfo, caseRun, failedParts, flakyCases, fullName } from "../cases.ts";
@@ -73,9 +74,11 @@ export class KnownCauses {
     });
     const causes = [first!, ...others].map(({ cause }) => cause);
     const further = run.failure!.further?.flatMap((each, i) =>
-      causes.indexOf(others[i]!.cause) <= i ? [] : { ...each, ...others[i]! },
+      causes.indexOf(others[i]!.cause) <= i
+        ? []
+        : ({ ...each, ...others[i]! } satisfies RunFailure),
     );
-    return { ...run.failure!, ...first!, ...(further && { further }) };
+    return { ...run.failure!, ...first!, further } satisfies RunFailure;
   }
 
   /**

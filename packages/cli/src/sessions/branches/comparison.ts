@@ -1,9 +1,9 @@
 // Compares the runs of one cause with passing runs of its test, after the command's own runs.
 
-import { replicaCheck } from "@raft-stress/checks/replicas";
 import {
   type Branch,
   type BranchTrace,
+  isThrown,
   type RunComparison,
   type SeparatingBranch,
   testMistakeCheck,
@@ -68,11 +68,11 @@ export function openComparison(command: Command, cause: Cause, deadlines: Deadli
 
 function isComparable({ failure, external, outcome, length }: FailedRun): boolean {
   const isRepeatable = external === undefined && outcome !== "nondeterministic" && length > 0;
-  if (failure === undefined || !isRepeatable || failure.isStoppedByFor) return false;
+  if (failure === undefined || !isRepeatable || failure.context.isStoppedByFor) return false;
   // Runs that note their branches do not compare replicas, and would all seem to pass.
-  if (failure.id?.check === replicaCheck) return false;
+  if (failure.kind === "divergence") return false;
   // A data race does not end its run, and its report has both lines already.
-  const hasNoMoment = ["race", "spinning", "memory"].includes(failure.kind ?? "");
+  const hasNoMoment = ["race", "spinning", "memory"].includes(failure.kind);
   return !hasNoMoment && failure.id?.check !== testMistakeCheck;
 }
 
@@ -184,7 +184,8 @@ export class CauseComparison {
 
 /** The condition in front of a `panic` or a `throw` is an assertion. */
 function guardsCrash({ place }: Branch, { outcome, failure }: FailedRun): boolean {
-  const crash = failure?.sites?.[0]?.place ?? /^.*?:\d+/.exec(failure?.place ?? "")?.[0];
+  const thrownAt = isThrown(failure) ? failure.place : undefined;
+  const crash = failure?.sites?.[0]?.place ?? /^.*?:\d+/.exec(thrownAt ?? "")?.[0];
   if (outcome !== "crash" || crash === undefined) return false;
   const branch = splitPlace(place);
   const { file, line } = splitPlace(crash);

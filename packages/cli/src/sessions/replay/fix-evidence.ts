@@ -1,6 +1,7 @@
 // Judges the runs of one row as evidence that one cause is gone.
 import {
   invariantKeys,
+  invariantOf,
   invariants,
   isSameMessage,
   type RunFailure,
@@ -110,7 +111,7 @@ export class FixEvidence {
 
   /** The name of the invariant, if the cause is a violation. */
   get invariant(): string | undefined {
-    return this.#failure.property;
+    return invariantOf(this.#failure)?.property;
   }
 
   /** The load varies a lot, so half of the old one is enough for a comparison. */
@@ -145,7 +146,7 @@ export class FixEvidence {
     if (hasRetry(result, this.demand.failed.tally.test)) this.retriedRuns++;
     this.#count(result, ending);
     this.#passedSubtests.add(result);
-    const violated = result.failure?.property;
+    const violated = invariantOf(result.failure)?.property;
     const isUnrelated = ![undefined, this.invariant, invariants.eventStorm.name].includes(violated);
     return { mayContinue: ending === otherFailure && isUnrelated && this.#isNew(result) };
   }
@@ -226,7 +227,7 @@ export class FixEvidence {
   #endingWith(failures: readonly RunFailure[], { checkCounts }: RunResult): Ending {
     const { before, failed } = this.demand;
     const { cause } = failed.found;
-    const unknown = failures.filter(({ knownBug }) => knownBug === undefined);
+    const unknown = failures.filter(({ findings }) => findings.knownBug === undefined);
     // The sought line may have moved to where another cause with its message was.
     const isOther = (each: RunFailure) => this.#isInPlace && this.#otherCauses.has(each.cause);
     const same = unknown.find((each) => hasMessage(each, cause) && !isOther(each));

@@ -1,6 +1,6 @@
 // Says whether a cause is gone, from the evidence of its rows.
 
-import { pluralise } from "@raft-stress/results";
+import { invariantOf, pluralise } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { isRarer, longDurationText } from "../../results/control.ts";
 import { formatPercent, rateBoundAfterCleanRuns } from "../../results/statistics.ts";
@@ -111,7 +111,7 @@ function failingText({ evidence, seenIn }: CheckedCause): string {
   const before = `before${which}: ${found.count} of ${tally.total}`;
   // The headline quotes a stored run, and a Raft's messages differ in every run.
   const hasOtherValues =
-    !found.shortest.failure?.property && newReason !== found.shortest.failure?.reason;
+    !invariantOf(found.shortest.failure) && newReason !== found.shortest.failure?.reason;
   const now = hasOtherValues ? `, now as: ${newReason.split("\n")[0]}` : "";
   return `in ${counts.join(", ")} (${before})${now}`;
 }

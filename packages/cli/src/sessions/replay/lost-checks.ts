@@ -1,5 +1,11 @@
 // Finds the checks that a run lacks, although the failed runs had them.
-import { coverageKeys, invariantKeys, invariants, type RunFailure } from "@raft-stress/results";
+import {
+  coverageKeys,
+  invariantKeys,
+  invariantOf,
+  invariants,
+  type RunFailure,
+} from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { gapsInCounters, inputWitnesses } from "../../results/qualifications/invariants.ts";
 import { lostCheckCounts } from "../../results/qualifications/lost-checks.ts";
@@ -19,7 +25,7 @@ export function lostCheck(result: RunResult, failure: RunFailure, demand: Demand
   const lostBefore = lostCheckCounts(results.tally, before.test.name) ?? {};
   const lost = lostChecks.find((check) => check !== detector && !(check in lostBefore));
   if (lost !== undefined) return lost;
-  const { property } = failure;
+  const property = invariantOf(failure)?.property;
   const gaps = facts.flatMap((fact) => gapIn(fact, property) ?? []);
   const isNew = (gap: string) =>
     ![...results.tally.facts].some((fact) => reasonOf(fact)?.endsWith(gap));

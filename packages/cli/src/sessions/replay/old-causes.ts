@@ -1,6 +1,6 @@
 // Compares the failures of new runs with the causes of the old code. A runner may have thousands of
 // each, so they are looked up by their messages.
-import { MessageIndex, type RunFailure, storedCauses } from "@raft-stress/results";
+import { MessageIndex, type RunFailure, runFailure, storedCauses } from "@raft-stress/results";
 import type { RunResult } from "../../results/run-result.ts";
 import { type CauseCount, causeKey, isLab, rowsOf, type TestTally } from "../../results/tally.ts";
 import type { Demand, FixRow, SoughtCause } from "./fix-plan.ts";
@@ -10,7 +10,8 @@ export const withFurther = (failure: RunFailure | undefined) =>
 
 /** Returns all failures of a run, including those of the tests that its runner reports. */
 export function failuresOf(result: RunResult): readonly RunFailure[] {
-  const { outcome, failure = { cause: outcome, reason: outcome }, reported } = result;
+  const { outcome, reported } = result;
+  const failure = result.failure ?? runFailure({ kind: "other", cause: outcome, reason: outcome });
   const own = outcome === "pass" || reported?.explainsFailure ? [] : withFurther(failure);
   const ofCases = reported?.cases.flatMap((each) => withFurther(each.failure ?? each.retried));
   return [...own, ...(ofCases ?? [])];
@@ -79,7 +80,7 @@ export class SoughtCauses<Cause extends SoughtCause> {
   seenIn(row: FixRow, result: RunResult): ReadonlySet<Cause> {
     const seen = new Set<Cause>();
     const before = causesIn(row.before);
-    for (const failure of failuresOf(result).filter(({ knownBug }) => !knownBug)) {
+    for (const failure of failuresOf(result).filter(({ findings }) => !findings.knownBug)) {
       const causes = storedCauses(failure);
       const old = causes.flatMap((cause) => before.texts.get(cause));
       for (const { sought, prefixes, texts } of causes.flatMap((cause) => this.#index.get(cause))) {

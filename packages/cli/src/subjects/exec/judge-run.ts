@@ -10,9 +10,11 @@ import {
   plainText,
   prefixed,
   type RunFailure,
+  runFailure,
   unspecificCause,
   type Verdict,
   verdict,
+  withContext,
 } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { unusableReport } from "../../results/cause-count.ts";
@@ -129,7 +131,7 @@ const unknownRunner = { kind: "unknownRunner" } as const;
 
 /** Improves the guessed cause of a command whose runner does not report each test. */
 function withoutCases(run: EndedRun, whole: Judgement, project: Project): Judgement {
-  const exitStatus = whole.failure?.exitStatus;
+  const exitStatus = whole.failure?.context.exitStatus;
   if (exitStatus === undefined) return whole;
   const output = plainText(run.output);
   const [located] = whole.failure!.id?.location ? [] : locatedFailures(output, project);
@@ -172,14 +174,14 @@ function failureOutsideTests(run: EndedRun, whole: Judgement, report: RunnerRepo
   if (isNormalStatus && report.isComplete) return undefined;
   const last = lastError(plainText(output)) ?? unspecificCause("no output");
   const found = prefixed("the command also failed outside its reported tests", last);
-  return withStatus({ kind: "failed", ...found }, exitCode);
+  return withStatus(runFailure({ kind: "failed", ...found }), exitCode);
 }
 
 function withDetails({ whole, exitCode, timedOut, output }: EndedRun, project: Project): Judgement {
   const { failure } = whole;
   if (failure === undefined) return whole;
   if (timedOut) return { ...whole, failure: withPythonStack(failure, output, project) };
-  if (exitCode === undefined || failure.exitStatus === undefined) return whole;
+  if (exitCode === undefined || failure.context.exitStatus === undefined) return whole;
   return { ...whole, failure: withStatus(failure, exitCode) };
 }
 
@@ -192,7 +194,7 @@ function withStatus(failure: RunFailure, exitCode: number): RunFailure {
   const reason = failure.reason.replace(exitStatusSuffix, "") + suffix;
   const cause = exitCode === 1 ? failure.cause : failure.cause + suffix;
   const further = failure.further?.map((it) => (it.isSecondary ? withStatus(it, exitCode) : it));
-  return { ...failure, reason, cause, exitStatus: exitCode, ...(further && { further }) };
+  return { ...withContext(failure, { exitStatus: exitCode }), reason, cause, further };
 }
 
 function withoutReport({ outcome, failure }: Judgement, why: string): Judgement {

@@ -1,9 +1,16 @@
 // Before a test is blamed for a failure in every run, it gets a run on the real machine.
-import { formatSeed, type Job, parseSeed, type RunFailure, runSeed } from "@raft-stress/results";
+import {
+  formatSeed,
+  isHang,
+  isViolation,
+  type Job,
+  parseSeed,
+  type RunFailure,
+  runSeed,
+} from "@raft-stress/results";
 import type { ControlRun } from "../../results/cause-count.ts";
 import { failureFor, type ReduceRequest } from "../../running/reduction.ts";
 import { isEndingAfterSignal } from "../../terminal/interrupt.ts";
-import { isHang } from "./hangs.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
 
 /** How many runs without delays must fail too, since "every run" may be a single one. */
@@ -32,7 +39,7 @@ export async function controlRun(
  * nor determinism, and it can miss races and the SDK's assertions.
  */
 function mayPassUnnoticed(failure: RunFailure | undefined): boolean {
-  if (failure?.kind === "race" || failure?.kind === "violation") return true;
+  if (failure?.kind === "race" || isViolation(failure)) return true;
   return failure?.id?.check === "assertion" || failure?.id?.check === "determinism";
 }
 

@@ -5,10 +5,11 @@ import { basename, join } from "node:path";
 import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
 import {
   explainingSteps,
-  findingOf,
   formatSeconds,
+  publicKind,
   type RunFailure,
   shownPath,
+  type WrongDelivery,
 } from "@raft-stress/results";
 import { endless, placesOf } from "@raft-stress/timeline";
 import { execa } from "execa";
@@ -94,8 +95,8 @@ async function stopInDelve(
   const attached = new Promise<BreakPoint>((resolve) => {
     onAttached = resolve;
   });
-  const isReported = ["violation", "failed", "race"].includes(failure?.kind ?? "");
-  const delivery = event === undefined ? failure?.delivery : undefined;
+  const isReported = ["violation", "failed", "race"].includes(publicKind(failure) ?? "");
+  const delivery = event === undefined ? failure?.findings.delivery : undefined;
   const ended = run({
     breakAt: delivery?.event ?? (isReported ? runner.kindOf(job.test).breakAt : "end"),
     ...(event !== undefined &&
@@ -162,7 +163,7 @@ async function stopIn(
   const entries = timeline.entries.filter((entry) => entry.event === event);
   if (entries.length === 0)
     throw new UserError(`replay: nothing is recorded in event ${event}; the next is ${next.event}`);
-  const steps = [...explainingSteps(failure), ...(findingOf(failure, "story")?.steps ?? [])];
+  const steps = [...explainingSteps(failure), ...(failure?.findings.story?.steps ?? [])];
   const places = steps.flatMap((it) => (it.event === event ? it.place : []));
   const statements = entries.filter(({ record, stack }) => record && stack !== undefined);
   const cited = statements.findLast((entry) => places?.includes(placesOf(timeline, entry)[0]));
@@ -188,7 +189,7 @@ async function findUserFrame(
   delve: Delve,
   point: BreakPoint,
   tests: CompiledTests,
-  delivery: RunFailure["delivery"],
+  delivery: WrongDelivery | undefined,
 ): Promise<Stop> {
   let current = await delve.continue();
   if (delivery !== undefined) {

@@ -1,10 +1,20 @@
 import { setMaxListeners } from "node:events";
-import { replicaCheck } from "@raft-stress/checks/replicas";
 import { passesThrough } from "@raft-stress/go";
 import { otherFailureNote } from "@raft-stress/go/cluster-verdict";
 import { injectedStall } from "@raft-stress/go/diagnose";
 import { explainInThread } from "@raft-stress/go/explain";
-import { type Checkpoint, findingOf, invariants, type Job } from "@raft-stress/results";
+import {
+  type Checkpoint,
+  hangOf,
+  invariants,
+  isHang,
+  isViolation,
+  type Job,
+  type RunFailure,
+  runFailure,
+  withContext,
+  withNotes,
+} from "@raft-stress/results";
 import { isBareReplay } from "../../options/settings.ts";
 import type { Options } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
@@ -65,8 +75,8 @@ export class ExplainedRuns {
   async check(first: JudgedRun): Promise<RunResult | undefined> {
     const { failure } = first.result;
     if (this.#isBare && failure && first.run.cpuMs > briefRunMs) {
-      const notes = [...(failure.notes ?? []), "without --no-report, this run is also explained"];
-      return { ...first.result, failure: { ...failure, notes } };
+      const note = "without --no-report, this run is also explained";
+      return { ...first.result, failure: withNotes(failure, [note]) };
     }
     const isRace = first.result.failure?.kind === "race";
     const shouldRepeat = this.#checksDeterminism || (!isRace && this.#isWorthRepeating(first));
@@ -85,7 +95,7 @@ export class ExplainedRuns {
     const forDetails = { variation: options.variation, signal: options.detailsSignal };
     if (hangs) return earlier ? this.#traceHang(earlier, options) : this.#recordHang(job, options);
     // To explain a long run takes many times as long as the run.
-    const explained = earlier && findingOf(earlier.failure, "explanation") && earlier.failure;
+    const explained = earlier?.failure?.findings.explanation && earlier.failure;
     const isCounted = ({ failure, events }: RunResult) =>
       earlier !== undefined &&
       events === earlier.length &&
@@ -118,8 +128,7 @@ export class ExplainedRuns {
     if (this.#closing.signal.aborted) return void discard(judged);
     const { failure } = result;
     // A difference between replicas does not end a run.
-    const hasStopped = failure?.kind === "violation" && failure.id?.check !== replicaCheck;
-    const annotated = hasStopped && {
+    const annotated: RunFailure | false = failure?.kind === "invariant" && {
       ...failure,
       notes: judged.run.cluster
         ? await this.#otherChecks(judged, forDetails)
@@ -138,7 +147,7 @@ export class ExplainedRuns {
 
   /** Traces the beginning of a hang that has been explained. */
   async #traceHang({ job, outcome, failure, length }: FailedRun, options: RunOptions) {
-    const end = failure!.hang!.recorded;
+    const end = hangOf(failure)!.recorded;
     const part = await this.#repeatUntil(job, end, { ...options, isTraced: true });
     if (part === undefined) return undefined;
     const whole = { outcome, failure: failure!, events: length };
@@ -165,7 +174,7 @@ export class ExplainedRuns {
   /** Returns the recorded beginning of a hang, with the explained result of the whole run. */
   async #explainBeginning(whole: JudgedRun, options: RunOptions): Promise<JudgedRun | undefined> {
     const { job, failure, onFastMachine } = whole.result;
-    if (failure?.hang === undefined) return undefined;
+    if (!isHang(failure) || failure.hang === undefined) return undefined;
     const { sinceMs, explained } = failure.hang;
     const machine = onFastMachine ? "fast" : undefined;
     const part = await this.#repeatUntil(job, explained, { ...options, machine, isRecorded: true });
@@ -173,8 +182,7 @@ export class ExplainedRuns {
     const note =
       `the test seems stuck from ${(sinceMs / 1000).toFixed(1)} s on, so events and counts are ` +
       `from its first ${explained.untilMs / 1000} s`;
-    const notes = [...(failure.notes ?? []), note];
-    const result = { ...whole.result, failure: { ...failure, notes } };
+    const result = { ...whole.result, failure: withNotes(failure, [note]) };
     // Only the stacks at the time limit show which waits never end.
     const run = { ...part.run, stacks: whole.run.stacks ?? outputOf(whole) };
     return { ...part, result: await this.#explainFrom({ ...whole, result }, run) };
@@ -194,7 +202,7 @@ export class ExplainedRuns {
       this.#runs.runAndDiscard(result.job, { ...options, isRecorded }, (judged) => judged);
     const isReworded = ({ run, result: { failure } }: JudgedRun) =>
       run.traceHash === result.traceHash &&
-      failure?.kind === "violation" &&
+      isViolation(failure) &&
       failure.reason !== first.result.failure?.reason;
     const observed = await observe(false);
     if (!isReworded(observed)) return withStateEvidence(result, observed.run);
@@ -248,8 +256,8 @@ export class ExplainedRuns {
     const original = (await explainWith(isSameTrace ? again : first)).failure;
     const failure =
       original === undefined
-        ? { id: { check: "determinism" }, cause, reason }
-        : { ...original, notes: [...(original.notes ?? []), reason] };
+        ? runFailure({ kind: "other", id: { check: "determinism" }, cause, reason })
+        : withNotes(original, [reason]);
     return { ...result, outcome: "nondeterministic", failure };
   }
 
@@ -257,7 +265,8 @@ export class ExplainedRuns {
   async #explain(first: JudgedRun, { run: recorded }: JudgedRun): Promise<RunResult> {
     if (first.result.failure === undefined) return first.result;
     // This explanation may name any event of the run, so later recordings must not end early.
-    const { hang: _, ...failure } = first.result.failure;
+    const whole = first.result.failure;
+    const failure: RunFailure = isHang(whole) ? { ...whole, hang: undefined } : whole;
     return this.#explainFrom({ ...first, result: { ...first.result, failure } }, recorded);
   }
 
@@ -273,10 +282,9 @@ export class ExplainedRuns {
     if (result.failure === undefined) return result;
     // For real servers, the checks have already described what each goroutine is waiting for.
     if (recorded.cluster && result.failure.kind === "failed") return result;
-    if (recorded.cluster && result.failure.kind === "violation") return result;
+    if (recorded.cluster && isViolation(result.failure)) return result;
     // So have the checks of state, with the writes behind a violation.
-    if (result.failure.kind === "violation" && findingOf(result.failure, "explanation"))
-      return result;
+    if (isViolation(result.failure) && result.failure.findings.explanation) return result;
     // The trace of real servers is only for report.html: the explainer assumes a lab's messages.
     const run = recorded.cluster ? { ...recorded, entries: [] } : recorded;
     const { signal } = this.#closing;
@@ -331,7 +339,7 @@ export class ExplainedRuns {
    * Of the long runs with one cause, only the shortest is shown, so only that one needs repeating.
    */
   #isWorthRepeating({ run, result: { failure, events = 0 } }: JudgedRun): boolean {
-    const share = failure?.hang ? failure.hang.explained.event / events : 1;
+    const share = isHang(failure) && failure.hang ? failure.hang.explained.event / events : 1;
     const cpuMs = share * run.cpuMs;
     if (cpuMs <= longRunMs) return true;
     const shortest = this.#repeatedEvents.get(failure!.cause) ?? Infinity;
@@ -345,7 +353,8 @@ export class ExplainedRuns {
 function withStalls(result: RunResult, { run }: JudgedRun): RunResult {
   const { failure } = result;
   const stalls = run.switches?.stalls?.map(injectedStall) ?? [];
-  return failure && stalls.length > 0 ? { ...result, failure: { ...failure, stalls } } : result;
+  if (failure === undefined || stalls.length === 0) return result;
+  return { ...result, failure: withContext(failure, { stalls }) };
 }
 
 function traceOf({ run: { entries = [] } }: JudgedRun) {

@@ -1,15 +1,11 @@
 // Ends the runs of experiments early if they hang. While timers tick, a hang that lasts until the
 // time limit costs as much as thousands of passing runs.
-import type { RunFailure } from "@raft-stress/results";
+import { isHang } from "@raft-stress/results";
 import type { RunResult } from "../../results/run-result.ts";
 
 /** A run gets this many times the duration of the longest pass, and the margin for its delays. */
 const passFactor = 2;
 const marginMs = 1000;
-
-export function isHang(failure: RunFailure | undefined): boolean {
-  return failure?.kind === "timeout" || failure?.kind === "deadlock";
-}
 
 type Ended = Pick<RunResult, "outcome" | "failure" | "seconds" | "isSkipped">;
 

@@ -1,7 +1,7 @@
 import { sharingTests } from "@raft-stress/engine/arguments";
 import { maxStallMs } from "@raft-stress/engine/run/variation";
 import { isTrialPlan } from "@raft-stress/go/cluster";
-import { explainingSteps, findingOf } from "@raft-stress/results";
+import { explainingSteps } from "@raft-stress/results";
 import { replayOfLog } from "../../options/invocation.ts";
 import type { Options } from "../../options/table.ts";
 import type { FailedRun } from "../../results/tally.ts";
@@ -24,14 +24,14 @@ export async function reduceGo(
 ): Promise<Reduction> {
   const { explainBudget, plan, slowLines, startTime } = options;
   const { run, deadlines, provenLines } = request;
-  if (run.failure?.isStoppedByFor) return { type: "unrecorded" };
+  if (run.failure?.context.isStoppedByFor) return { type: "unrecorded" };
   // --plan and --slow-lines replay a failure that is already shrunk.
   const isShrunk = slowLines || isTrialPlan(plan) || (plan && explainBudget === undefined);
   // Most failures that a lab's report explains are errors of logic, which no delay provokes.
   const isBrief =
-    experiments.isLab && !!findingOf(run.failure, "explanation") && explainBudget === undefined;
+    experiments.isLab && !!run.failure?.findings.explanation && explainBudget === undefined;
   const hasWrongStep = explainingSteps(run.failure).some(({ breaksRule }) => breaksRule);
-  const needsNoLine = isBrief && (request.isFrequent || hasWrongStep) && !run.failure?.plan;
+  const needsNoLine = isBrief && (request.isFrequent || hasWrongStep) && !run.failure?.context.plan;
   const maySearch = !isShrunk && !needsNoLine && deadlines.budgetMs >= minBudgetMs;
   const replay =
     run.log === undefined ? experiments.command(run.job, orderOf(run), 1) : replayOfLog(run.log);
@@ -65,7 +65,8 @@ export async function measureDelay(
   const { job, failure, variation, outcome } = run;
   const isRepeatable = outcome !== "nondeterministic" && failure?.kind !== "spinning";
   const isOwnRun = !slowLines && !failure?.proof && !variation?.fastMachine;
-  if (!(failure?.observed?.isPlainTest || failure?.stalls) || !isRepeatable || !isOwnRun) return;
+  if (!(failure?.observed?.isPlainTest || failure?.context.stalls) || !isRepeatable || !isOwnRun)
+    return;
   const trials = new Trials({
     ...{ job, cause, budget, capacity: experiments.capacity, onProgress() {} },
     runTrial: withBase(experiments.runTrial, orderOf(run)),

@@ -2,7 +2,7 @@
 
 import { withReplicaEvidence } from "@raft-stress/checks/replicas";
 import type { GoRun } from "@raft-stress/go";
-import { findingOf, type RunFailure, withFindings } from "@raft-stress/results";
+import { type RunFailure, withFindings, withNotes } from "@raft-stress/results";
 import type { RunResult } from "../../results/run-result.ts";
 
 /** The race detector may find other races in a run that is observed. */
@@ -16,12 +16,10 @@ export function withStateEvidence(result: RunResult, observed: GoRun): RunResult
   if (failure === undefined || observed.traceHash !== traceHash) return result;
   if (observed.fault !== undefined)
     return { ...result, failure: withFault(failure, observed.fault) };
-  const state = findingOf(observed.verdict.failure, "state");
+  const { state, write } = observed.verdict.failure?.findings ?? {};
   // A broken Raft explains why replicas differ, but the role of a server does not.
-  if (findingOf(failure, "state")?.field !== undefined && state?.property === undefined)
-    return result;
-  const write = findingOf(observed.verdict.failure, "write");
-  return { ...result, failure: withFindings(failure, state, write) };
+  if (failure.findings.state?.field !== undefined && state?.property === undefined) return result;
+  return { ...result, failure: withFindings(failure, { state, write }) };
 }
 
 /** Adds what a recorded repetition has found in the replicas of a service. */
@@ -45,5 +43,5 @@ export function withComparison(
 function withFault(failure: RunFailure, fault: string): RunFailure {
   const [error] = fault.split("\n");
   const note = `raft-stress could not check the state of this run; please report this: ${error}`;
-  return { ...failure, notes: [...(failure.notes ?? []), note] };
+  return withNotes(failure, [note]);
 }

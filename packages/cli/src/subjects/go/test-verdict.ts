@@ -1,5 +1,11 @@
 // Finds out how a run of a lab would end if no violation stopped it. A grader sees only that.
-import { invariants, type Job, type RunFailure } from "@raft-stress/results";
+import {
+  invariantOf,
+  invariants,
+  isViolation,
+  type Job,
+  type RunFailure,
+} from "@raft-stress/results";
 import { discard, hasNoVerdict, type RunOptions, type VirtualRuns } from "./virtual-runs.ts";
 
 /** Finishing an event storm would take minutes. */
@@ -17,9 +23,13 @@ export async function verdictOfTest(
   const judged = await runs.runWithRetryIfOverloaded(job, { ...options, skippedInvariants });
   discard(judged);
   const { failure } = judged.result;
-  if (hasNoVerdict(judged) || options.signal?.aborted || failure?.property === eventStorm)
+  if (
+    hasNoVerdict(judged) ||
+    options.signal?.aborted ||
+    invariantOf(failure)?.property === eventStorm
+  )
     return undefined;
   // The replicas are compared even without invariants.
   const all = failure ? [failure, ...(failure.further ?? [])] : [];
-  return { failure: all.find(({ kind }) => kind !== "violation") };
+  return { failure: all.find((each) => !isViolation(each)) };
 }

@@ -1,6 +1,8 @@
 // Besides the runs that the user asks for, trial runs examine the tested code: its servers, its
 // messages and its need for speed. They have fixed seeds and their own plan and schedule.
+
 import { isTesterRace, type Variation } from "@raft-stress/go";
+import { withProof } from "@raft-stress/results";
 import { replayCommandFor } from "../../options/invocation.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import { discard, hasNoVerdict, type JudgedRun } from "./virtual-runs.ts";
@@ -36,7 +38,12 @@ export class TrialFailures {
     const proof = { type: "trial", sentence: "this failure is from a trial run", command };
     // A negative iteration is none that --resume or `merge` expects.
     const numbered = { ...job, iteration: -this.#seen.size };
-    const result = { ...judged.result, job: numbered, variation, failure: { ...failure, proof } };
+    const result = {
+      ...judged.result,
+      job: numbered,
+      variation,
+      failure: withProof(failure, proof),
+    };
     this.#kept.push({ ...judged, result });
     this.#announce(
       `a trial run failed: ${failure.headline ?? failure.cause}\n  replay: ${command}`,

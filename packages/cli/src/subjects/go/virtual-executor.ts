@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { TestOrder } from "@raft-stress/engine/arguments";
 import { describeProgress, describeStopPosition, isUnfinished } from "@raft-stress/go/diagnose";
-import { type Job, locationsOf } from "@raft-stress/results";
+import { isHang, type Job, locationsOf } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { needsReplay } from "@raft-stress/results/facts";
 import type { RunResult } from "../../results/run-result.ts";
@@ -22,7 +22,7 @@ import { isEndingAfterSignal } from "../../terminal/interrupt.ts";
 import { Collisions } from "./collisions.ts";
 import type { DetectorRuns } from "./detector-runs.ts";
 import { ExplainedRuns } from "./explained-runs.ts";
-import { Hangs, isHang } from "./hangs.ts";
+import { Hangs } from "./hangs.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
 import { busyLoopFacts } from "./run-facts.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";

@@ -13,7 +13,6 @@ import {
 } from "@raft-stress/go";
 import { hasOtherFailure, unreadableReports, wasOverloaded } from "@raft-stress/go/diagnose";
 import {
-  findingOf,
   formatSeed,
   type Job,
   parseSeed,
@@ -339,11 +338,10 @@ export class VirtualRuns {
   ) {
     const files = { ...this.#scratch.newDirectory(), output: outputFile };
     try {
-      const explanation = findingOf(result.failure, "explanation");
-      const story = findingOf(result.failure, "story");
+      const { explanation, story } = result.failure?.findings ?? {};
       const why = explanation === undefined ? [] : ["", ...explanationLines(explanation), ""];
       if (story) why.push("", ...explanationLines({ ...story, facts: [] }), "");
-      const stalls = result.failure?.stalls?.map(stallText);
+      const stalls = result.failure?.context.stalls?.map(stallText);
       if (stalls) why.push("", "Injected stalls:", ...stalls, "");
       writeFileSync(outputFile, Buffer.concat([run.output, Buffer.from(why.join("\n"))]), {
         flag: "a",

@@ -4,7 +4,7 @@
 import { readFileSync } from "node:fs";
 import * as harness from "@raft-stress/harness";
 import type { MakeRaft } from "@raft-stress/raft/api";
-import { findingOf, withFindings } from "@raft-stress/results";
+import { withFindings } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import {
   atOnce,
@@ -61,7 +61,7 @@ async function firstFailure(jobs: readonly harness.Job[], makeRaft: MakeRaft) {
 
 function untrueIn({ failure, entries: trace = [] }: harness.IterationResult) {
   // The trace has no entry for an event in which a server only throws.
-  const entries = [...trace, { ...failure!, topic: "TEST", text: "" }].flatMap((it) => {
+  const entries = [...trace, { ...failure!.context, topic: "TEST", text: "" }].flatMap((it) => {
     const about = "detail" in it && it.detail ? { ...it, ...it.detail } : it;
     const servers = "servers" in about ? (about.servers as number[]) : [about.server];
     return servers.map((server) => ({ ...it, server: `S${server}`, stack: [], changes: [] }));
@@ -85,7 +85,7 @@ it.each(Object.keys(variants))("the reports of mutants are true %s", async (vari
   for (const { style, mutant } of mutants) {
     const makeRaft = await importRaft(writeRaft(style, newDirectory(), mutant));
     const result = await firstFailure(jobsOf(style.name, mutant), variants[variant]!(makeRaft));
-    if (!result || !findingOf(result.failure, "explanation")) continue;
+    if (!result?.failure?.findings.explanation) continue;
     explained++;
     untrue.push(...untrueIn(result).map((text) => `${mutant.name}: ${text}`));
   }
@@ -98,11 +98,11 @@ describe("the check of a report", () => {
     const mutant = atOnce.mutants.find((it) => it.name === name)!;
     const makeRaft = await importRaft(writeRaft(atOnce, newDirectory(), mutant));
     const result = (await firstFailure(jobsOf(atOnce.name, mutant), makeRaft))!;
-    const explanation = findingOf(result.failure, "explanation")!;
+    const explanation = result.failure!.findings.explanation!;
     const untrueWith = (change: Partial<typeof explanation>) =>
       untrueIn({
         ...result,
-        failure: withFindings(result.failure!, { ...explanation, ...change }),
+        failure: withFindings(result.failure!, { explanation: { ...explanation, ...change } }),
       });
     return { ...explanation, untrueWith };
   }

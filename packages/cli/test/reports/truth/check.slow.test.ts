@@ -1,5 +1,5 @@
 // Puts false statements into true reports, to see that the check finds them.
-import { findingOf, type ShownEvent, withFindings } from "@raft-stress/results";
+import { type ShownEvent, withFindings } from "@raft-stress/results";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
@@ -16,15 +16,15 @@ async function reported(BUG: string, command: string) {
   const report = reportsIn(output)[0]!;
   const [recording, explanation] = [
     await recordingOf(report, options),
-    findingOf(report.failure, "explanation")!,
+    report.failure.findings.explanation!,
   ];
   const untrueWith = (change: Partial<typeof explanation>) =>
     untrueStatements(
-      withFindings(report.failure, { ...explanation, ...change }),
+      withFindings(report.failure, { explanation: { ...explanation, ...change } }),
       recording,
       goClaims,
     );
-  return { ...explanation, story: findingOf(report.failure, "story"), untrueWith };
+  return { ...explanation, story: report.failure.findings.story, untrueWith };
 }
 
 describe.runIf(has("linux", "go"))("the check of a report", () => {

@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { findingOf, type RunFailure, type ShownEvent } from "@raft-stress/results";
-import { byKind } from "../../../../results/test/findings.ts";
+import { invariantOf, type RunFailure, type ShownEvent, symptomOf } from "@raft-stress/results";
+import { flat } from "../../../../results/test/flat-failure.ts";
 import type { Entry, Recording } from "./recording.ts";
 
 export interface Context extends Recording {
@@ -26,16 +26,14 @@ export function untrueStatements(
   recording: Recording,
   claims: readonly Claim[],
 ): string[] {
-  const { explanation, story } = byKind(failure);
+  const { explanation, story } = flat(failure);
   if (explanation === undefined) return [];
   const { sentence, facts, steps } = explanation;
   const ofCheck = statementsOfCheck(failure);
   const verify = (text: string, step?: ShownEvent): string[] => {
     const isOfCheck = step
-      ? findingOf(failure, "violation")?.steps?.some(
-          (it) => it.text === text && it.event === step.event,
-        ) ||
-        (step.event === failure.event && bare(text) === ofCheck[0])
+      ? invariantOf(failure)?.evidence.some((it) => it.text === text && it.event === step.event) ||
+        (step.event === failure.context.event && bare(text) === ofCheck[0])
       : ofCheck.includes(bare(text));
     if (isOfCheck) return [];
     const context = { ...recording, failure, step, own: step ? entriesOf(step, recording) : [] };
@@ -47,7 +45,8 @@ export function untrueStatements(
     return [`unmatched: ${text}`];
   };
   // A storm of refused requests is explained as a loss of progress.
-  const isViolation = failure.property !== undefined && failure.symptom?.kind !== "eventStorm";
+  const isViolation =
+    invariantOf(failure)?.property !== undefined && symptomOf(failure)?.kind !== "eventStorm";
   const isReplaced = isViolation && bare(sentence) !== ofCheck[0];
   return [
     ...(isReplaced ? [`not the check's sentence: ${sentence}`] : verify(sentence)),
@@ -63,7 +62,7 @@ export function untrueStatements(
 
 /** The replicas have their own reader, whose events, lines and writes must be the timeline's. */
 function untrueOfReplicas(failure: RunFailure, recording: Recording): string[] {
-  const state = findingOf(failure, "state");
+  const state = failure.findings.state;
   if (state?.field === undefined) return [];
   return state.steps.flatMap((step) => {
     const [, name] = /^S\d+ changed (?!memory of)(\w+)/.exec(step.text) ?? [];
@@ -75,7 +74,8 @@ function untrueOfReplicas(failure: RunFailure, recording: Recording): string[] {
 
 const bare = (text: string) => text.replace(/^In group \d+, |(?<!\.)\.$/g, "");
 
-function statementsOfCheck({ statements, reason, property, cause }: RunFailure): readonly string[] {
+function statementsOfCheck(failure: RunFailure): readonly string[] {
+  const { statements, reason, property, cause } = flat(failure);
   return [...(statements ?? [reason.replace(`${property ?? cause}: `, "")]), reason].map(bare);
 }
 

@@ -1,5 +1,4 @@
 // What each sentence and step of the Go explainer claims about the recording.
-import { findingOf } from "@raft-stress/results";
 import type { Claim, Context } from "./check.ts";
 import {
   after,
@@ -551,9 +550,7 @@ const operations: readonly Claim[] = [
 
 /** Reports whether an entry has the arguments of the operation whose story is told. */
 function isOfStory({ text }: Entry, { failure }: Context): boolean {
-  const [, args, message] = /\w\((.*?)\)[ ,]|(\{.*?\})/.exec(
-    findingOf(failure, "story")!.sentence,
-  )!;
+  const [, args, message] = /\w\((.*?)\)[ ,]|(\{.*?\})/.exec(failure.findings.story!.sentence)!;
   return (args?.split(", ") ?? [message!]).every((arg) => hasValue(text, arg));
 }
 

@@ -1,14 +1,13 @@
 // Reads the entries of a Go lab's recording, and the values and times in a report.
 
 import { basename } from "node:path";
-import { findingOf } from "@raft-stress/results";
 import type { Context } from "./check.ts";
 import type { Entry } from "./recording.ts";
 
 /** Returns the name in `logs` of a report's `S1`, `S1 of group 100` or `a clerk`. */
 export function serverOf(who: string, { failure }: Context): string {
   if (/^(?:a clerk|client \d+)$/.test(who)) return "test";
-  const named = /^In group (\d+),/.exec(findingOf(failure, "explanation")!.sentence)?.[1];
+  const named = /^In group (\d+),/.exec(failure.findings.explanation!.sentence)?.[1];
   const [name, group = named] = who.split(/ of (?:group )?/);
   return group === undefined ? name! : `${group}/${name}`;
 }

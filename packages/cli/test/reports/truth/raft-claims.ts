@@ -1,8 +1,8 @@
 // Checks the sentences of packages/harness/src/explain. Most consist of clauses about one server:
 // "S1 sent ..., although it had ...". Go labs use these sentences too.
 
-import { findingOf } from "@raft-stress/results";
-import { byKind } from "../../../../results/test/findings.ts";
+import { symptomOf } from "@raft-stress/results";
+import { flat } from "../../../../results/test/flat-failure.ts";
 import type { Claim, Context } from "./check.ts";
 import { clusterCounts, counts, period, traffic, wasSilent } from "./raft-counts.ts";
 import { events, states } from "./raft-events.ts";
@@ -16,7 +16,7 @@ const runs = new WeakMap<object, RaftRun>();
 function atFailure({ trace, failure }: Context): At {
   if (!runs.has(trace)) runs.set(trace, new RaftRun(trace));
   const run = runs.get(trace)!;
-  return { run, server: -1, event: failure.event ?? run.entries.at(-1)!.event };
+  return { run, server: -1, event: failure.context.event ?? run.entries.at(-1)!.event };
 }
 
 function leadsAtEnd({ run, server }: At): boolean {
@@ -125,10 +125,7 @@ export const raftClaims: readonly Claim[] = [
       if (evaluate(events, text!.split(link)[0]!.replace(/^S\d+ /, ""), at) === undefined)
         return sentenceHolds(text!, at);
       // A fact does not give the number of its event, which is usually that of a step.
-      const all = [
-        ...findingOf(context.failure, "explanation")!.steps,
-        ...at.run.entries.toReversed(),
-      ];
+      const all = [...context.failure.findings.explanation!.steps, ...at.run.entries.toReversed()];
       const own = all.filter((it) => it.server === at.server).map(({ event }) => event);
       return [...new Set(own)].some((event) => sentenceHolds(text!, { ...at, event }));
     },
@@ -146,16 +143,17 @@ export const raftClaims: readonly Claim[] = [
     /a RequestVote counts as the vote of its sender for itself/,
     (_, context) =>
       atFailure(context)
-        .run.all("request", context.failure.server)
+        .run.all("request", context.failure.context.server)
         .some(
-          (it) => isRpc(it, "RequestVote") && number(it, "term") === context.failure.symptom?.term,
+          (it) =>
+            isRpc(it, "RequestVote") && number(it, "term") === symptomOf(context.failure)?.term,
         ),
   ],
   // The recording cannot show the result of another run, but it must have the omitted step.
   [
     /a replay without (?:(.+) \(#(\d+)\)|this (restart|call) .*S(\d)) had no failure up to (.+) s/,
     ([message, event, kind, server, seconds], context) => {
-      const { atMs, explanation } = byKind(context.failure);
+      const { atMs, explanation } = flat(context.failure);
       const cause = explanation!.steps.find(({ isCause }) => isCause);
       if (!cause || cause.atMs >= atMs! || (atMs! / 1000).toFixed(3) !== seconds) return false;
       const at = { ...atFailure(context), server: cause.server!, event: +(event || cause.event) };

@@ -1,7 +1,9 @@
 // Gets the reports of a session, and the recordings of their runs.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { findingOf, type RunFailure } from "@raft-stress/results";
+import type { RunFailure } from "@raft-stress/results";
+import { liveFailure } from "@raft-stress/results/convert";
+import { readRuns } from "@raft-stress/results/stored";
 import { type TraceEntry, wholeRun } from "@raft-stress/timeline";
 import type { ExecutionOptions } from "../../support/in-process.ts";
 import { recordRun } from "../../support/recorded-run.ts";
@@ -55,10 +57,9 @@ export interface Report {
  * directory of the logs has the lines of the steps, and the check's own statements.
  */
 export function reportsIn(directory: string): readonly Report[] {
-  const { tests } = JSON.parse(readFileSync(join(directory, "runs.json"), "utf8")) as {
-    tests: { causes: { shortest: Report }[] }[];
-  };
-  return tests.flatMap(({ causes }) => causes.map(({ shortest }) => shortest));
+  const { tests } = readRuns(JSON.parse(readFileSync(join(directory, "runs.json"), "utf8")));
+  const runs = tests.flatMap(({ causes }) => causes.map(({ shortest }) => shortest));
+  return runs.map(({ failure, log }) => ({ failure: liveFailure(failure!), log: log! }));
 }
 
 /** `options` must have the directory and the variables of the command that wrote the log. */
@@ -66,7 +67,7 @@ export async function recordingOf(
   { log, failure }: Report,
   options: ExecutionOptions,
 ): Promise<Recording> {
-  const hasWaits = /\bwait(s|ed)?\b/.test(JSON.stringify(findingOf(failure, "explanation")));
+  const hasWaits = /\bwait(s|ed)?\b/.test(JSON.stringify(failure.findings.explanation));
   const { timeline, ask } = await recordRun(log, options, { ...wholeRun, waits: hasWaits });
   const states = hasWaits ? ask<State>({ state: "end" }) : [];
   const waits = states.flatMap(({ server, waiting = [] }) =>

@@ -1,5 +1,4 @@
 import { basename } from "node:path";
-import { findingOf } from "@raft-stress/results";
 import { type ExecutionOptions, execute } from "../../support/in-process.ts";
 import { type CallLines, untrueInAnswer } from "./answers.ts";
 import { untrueStatements } from "./check.ts";
@@ -18,9 +17,7 @@ export async function untrueIn(
 ): Promise<string[]> {
   const [, log = "", events] = /^ {2}next: .* logs (\S+) --code "?([^ "]+)"?$/m.exec(printed) ?? [];
   const untrue: string[] = [];
-  for (const report of reportsIn(directory).filter(({ failure }) =>
-    findingOf(failure, "explanation"),
-  )) {
+  for (const report of reportsIn(directory).filter(({ failure }) => failure.findings.explanation)) {
     const recording = await recordingOf(report, options);
     const isGo = recording.entries.some(({ goroutine }) => goroutine !== undefined);
     const claims = isGo ? [...goClaims, ...raftClaims] : raftClaims;

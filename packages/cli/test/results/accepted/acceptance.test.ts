@@ -1,6 +1,7 @@
 import { join, resolve } from "node:path";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import { expect, it } from "vitest";
+import { failureWith } from "../../../../results/test/flat-failure.ts";
 import type { TestInfo } from "../../../src/jobs/select.ts";
 import { FailureAcceptance } from "../../../src/results/accepted/acceptance.ts";
 import { withFailuresOf } from "../../../src/results/accepted/add-entries.ts";
@@ -31,7 +32,7 @@ const pass = finished({}).result;
 const fail = (cause: string, more = {}): RunResult => ({
   ...pass,
   outcome: "fail",
-  failure: { cause, reason: cause, ...more },
+  failure: failureWith({ cause, ...more }),
 });
 
 /** Returns a run of a command whose runner reports these tests, each with its cause or "". */

@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import { expect, it } from "vitest";
+import { failureWith } from "../../../../results/test/flat-failure.ts";
 import { acceptCommands, knownBugNotes } from "../../../src/reports/known-bug.ts";
 import { FailureAcceptance } from "../../../src/results/accepted/acceptance.ts";
 import { withFailuresOf, withKnownBug } from "../../../src/results/accepted/add-entries.ts";
@@ -13,11 +14,11 @@ import { project } from "../../support/project.ts";
 import { finished, testInfo } from "../../support/tests.ts";
 
 const test = { ...testInfo("TestFigure8", "", "go"), package: "." };
-const failure = (cause: string, name?: string) => ({
-  cause,
-  reason: cause,
-  ...(name && { knownBug: { name, library: "a/raft", summary: "it forgets" } }),
-});
+const failure = (cause: string, name?: string) =>
+  failureWith({
+    cause,
+    ...(name && { knownBug: { name, library: "a/raft", summary: "it forgets" } }),
+  });
 const runWith = (found: RunResult["failure"]): RunResult => ({
   ...finished({}).result,
   outcome: "fail",

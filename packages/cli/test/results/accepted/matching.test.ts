@@ -1,5 +1,6 @@
 import { testMistakeCheck } from "@raft-stress/results";
 import { expect, it } from "vitest";
+import { failureWith } from "../../../../results/test/flat-failure.ts";
 import { FailureAcceptance } from "../../../src/results/accepted/acceptance.ts";
 import {
   appliesToTest,
@@ -27,7 +28,7 @@ const any = { test: "TestA", pattern: "*", reason: "known" };
 function tallyWith(runs: readonly string[], name = "TestA") {
   const tally = emptyTally([{ ...testInfo(name, "", "go"), package: "." }]);
   for (const cause of runs) {
-    const failed = cause && ({ outcome: "fail", failure: { cause, reason: cause } } as const);
+    const failed = cause && ({ outcome: "fail", failure: failureWith({ cause }) } as const);
     count(tally, { test: 0, result: { ...finished({}).result, ...failed }, log: undefined });
   }
   return tally;

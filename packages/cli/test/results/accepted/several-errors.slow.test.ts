@@ -1,7 +1,9 @@
 // A Go test goes on after t.Error, so one run can have several errors.
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { anyCause, logCallsIn } from "@raft-stress/go/diagnose";
+import { runFailure } from "@raft-stress/results";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
@@ -34,7 +36,7 @@ const outputOf = (...made: Call[]) =>
 function tallyOf(outputs: readonly string[], entries: readonly AcceptedFailure[] = []) {
   const tally = emptyTally([test]);
   for (const output of outputs) {
-    const failure = anyCause(output, logCallsIn(directory))!;
+    const failure = runFailure({ kind: "failed", ...anyCause(output, logCallsIn(directory))! });
     const result = { ...finished({}).result, outcome: "fail", failure } as const;
     count(tally, { test: 0, result, log: undefined });
   }

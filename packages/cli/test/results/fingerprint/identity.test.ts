@@ -3,9 +3,9 @@ import { anyCause } from "@raft-stress/go/diagnose";
 import {
   differences,
   fingerprintOf,
+  type Identity,
   isSpecific,
   locationsOf,
-  type RunFailure,
   sourceLocationsIn,
 } from "@raft-stress/results";
 import type { HistoryEntry } from "@raft-stress/results/stored";
@@ -13,7 +13,7 @@ import { describe, expect, it } from "vitest";
 import { changesOf } from "../../../src/results/history/changes.ts";
 import { storedCauses } from "./stored-causes.ts";
 
-const isMatch = (stored: object, found: RunFailure) => differences(stored, found).length === 0;
+const isMatch = (stored: object, found: Identity) => differences(stored, found).length === 0;
 
 describe.each(storedCauses)("$release: $cause", ({ cause, matches, differs }) => {
   const [same, others] = [matches.map((it) => anyCause(it)!), differs.map((it) => anyCause(it)!)];

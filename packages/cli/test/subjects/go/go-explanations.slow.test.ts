@@ -6,12 +6,12 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { findingOf, withStorySteps } from "@raft-stress/results";
+import { withStorySteps } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { sample } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
-import { byKind, type PublicFailure } from "../../../../results/test/findings.ts";
+import { flat, type PublicFailure } from "../../../../results/test/flat-failure.ts";
 import { reportsIn } from "../../reports/truth/recording.ts";
 import { untrueIn } from "../../reports/truth/reports.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
@@ -109,7 +109,7 @@ describe.runIf(has("linux", "go"))("explanations for Go", () => {
   }
 
   it.each(faults)("explains %s", async (...fault) => {
-    const text = textOf(byKind((await firstFailure(...fault)).failure));
+    const text = textOf(flat((await firstFailure(...fault)).failure));
     const file = join(import.meta.dirname, "explanations", `${fault[0]}.txt`);
     if (isRecordedHere()) await expect(text).toMatchFileSnapshot(file);
     else expect(text).toContain(readFileSync(file, "utf8").split("\n")[0]);
@@ -123,7 +123,7 @@ describe.runIf(has("linux", "go"))("explanations for Go", () => {
     const found = await failures(BUG, command, output);
     expect(found).toMatchObject([{ cause: failure.cause }]);
     // Only stored explanations are compared with their recordings.
-    expect(!!findingOf(reportsIn(output)[0]!.failure, "explanation")).toBe(!!found[0]!.explanation);
+    expect(!!reportsIn(output)[0]!.failure?.findings.explanation).toBe(!!found[0]!.explanation);
     expect(await untrueIn(output, { cwd: faultyLab(), env: { BUG } })).toEqual([]);
   });
 

@@ -1,5 +1,4 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { findingOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
@@ -15,7 +14,7 @@ describe.runIf(has("linux", "go"))("a lab that hangs", () => {
     const command = "--go kv TestHistory -n 1 -p 1 -T 9s --seed 1 --explain-budget 0 --report";
     await execute([...command.split(" "), "--engine", engine, "-o", output], options);
     const { failure, log } = reportsIn(output)[0]!;
-    const last = findingOf(failure, "story")!.steps.at(-1)!;
+    const last = failure!.findings.story!.steps.at(-1)!;
     expect(failure.cause).toContain("still running after 9s");
     expect(last.atMs).toBeLessThan(1000);
 

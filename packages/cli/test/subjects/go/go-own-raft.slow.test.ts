@@ -1,8 +1,10 @@
 // Real servers with a hand-written Raft. packages/go/test/own-raft has the
 // cases of the recognition and of each check.
+
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parsePage } from "@raft-stress/report";
+import { invariantOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { sample, scaled } from "../../../../../scripts/test-parameters.mjs";
@@ -139,7 +141,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
 
     it("is caught when it commits alone", async () => {
       const { failure } = await runSteps("kill:FG write:L:1 wait:500 start:FG", "commits-alone");
-      expect(failure?.property).toBe("Durable Quorum");
+      expect(invariantOf(failure)?.property).toBe("Durable Quorum");
     });
   });
 

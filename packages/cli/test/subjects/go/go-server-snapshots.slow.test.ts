@@ -60,7 +60,7 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
   ])("name a Restore that %s, and no bug of the library", async (fault, words) => {
     const { text, failure } = await runSteps(install.replace(/ heal.*/, ""), fault);
     expect(text).toContain(words);
-    expect(failure!.knownBug).toBeUndefined();
+    expect(failure!.findings.knownBug).toBeUndefined();
   });
 
   it.each([

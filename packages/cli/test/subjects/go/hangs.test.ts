@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { failureWith } from "../../../../results/test/flat-failure.ts";
 import { Hangs } from "../../../src/subjects/go/hangs.ts";
 
 type Ended = Parameters<Hangs["add"]>[0];
@@ -7,7 +8,7 @@ const passAfter = (seconds: number): Ended => ({ outcome: "pass", seconds });
 const hangAt = (cause: string): Ended => ({
   outcome: "timeout",
   seconds: 600,
-  failure: { kind: "timeout", cause, reason: cause },
+  failure: failureWith({ kind: "timeout", cause }),
 });
 
 function hangsAfter(...results: readonly Ended[]): Hangs {

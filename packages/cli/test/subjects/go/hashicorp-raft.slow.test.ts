@@ -109,7 +109,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     const plan = "cluster:3 isolate:L write:L:64 successor write:FG:15 wait:178 do:snapshot:all";
     const { failure, text } = await server.search("", weather(plan), 20);
     const name = "hashicorp-raft-conflict-after-snapshot";
-    expect(failure?.knownBug, text).toMatchObject({ name, issue: 697 });
+    expect(failure?.findings.knownBug, text).toMatchObject({ name, issue: 697 });
   });
 
   it("ends a run at a known stall only on request, with the same diagnosis", async () => {
@@ -118,7 +118,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     const secondsOf = async (end: string) => {
       const { failure, result } = await server.search("", weather(plan + end), 10);
       const { seconds } = result;
-      expect(failure?.knownBug?.name).toBe("hashicorp-raft-compacted-entry");
+      expect(failure?.findings.knownBug?.name).toBe("hashicorp-raft-compacted-entry");
       expect(Number(/after ([\d.]+) s: /.exec(failure!.reason)![1])).toBeLessThan(seconds!);
       return seconds;
     };
@@ -132,7 +132,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
       "start:F wait:3000 isolate:L";
     const endingWith = (end: string) => ({ test: "TestClusterCatchUp", plan: `${plan} ${end}` });
     const { failure, result } = await server.search("", endingWith("progress"), 4);
-    expect(failure?.knownBug?.name).toBe("hashicorp-raft-stalled-snapshot");
+    expect(failure?.findings.knownBug?.name).toBe("hashicorp-raft-stalled-snapshot");
     const patient = endingWith("wait:60000 wait:60000 wait:9000 progress");
     const { outcome, text } = await server.run("", { ...patient, iteration: result.job.iteration });
     expect(outcome, text).toBe("pass");

@@ -1,6 +1,8 @@
 // The runs that repeat or replace a simulated Go run, on made-up results.
+
 import type { Job } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
+import { failureWith } from "../../../../results/test/flat-failure.ts";
 import type { RunResult } from "../../../src/results/run-result.ts";
 import { inTurn, type Turn } from "../../../src/running/turns.ts";
 import { Collisions } from "../../../src/subjects/go/collisions.ts";
@@ -18,7 +20,11 @@ const job: Job = { test: "TestA", iteration: 0, seed: "0000000000000001" };
 const evidence = { code: "user", hasEnded: true, checks: [] } as const;
 const pass: RunResult = { job, outcome: "pass", seconds: 1, realMs: 1, evidence };
 const fails = (failure: object) =>
-  ({ ...pass, outcome: "fail", failure: { kind: "failed", cause: "x", ...failure } }) as RunResult;
+  ({
+    ...pass,
+    outcome: "fail",
+    failure: failureWith({ kind: "failed", cause: "x", ...failure }),
+  }) as RunResult;
 const judged = (result: RunResult, run = {}) =>
   ({ result, run, outputFile: `${newDirectory()}/output` }) as JudgedRun;
 

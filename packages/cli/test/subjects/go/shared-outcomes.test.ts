@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { failureWith } from "../../../../results/test/flat-failure.ts";
 import { defaultOptions } from "../../../src/options/scopes.ts";
 import { outcomesOf, type SharedProcess } from "../../../src/subjects/go/test-order/outcomes.ts";
 import { Rounds } from "../../../src/subjects/go/test-order/rounds.ts";
@@ -12,7 +13,7 @@ function processOf(end: SharedProcess["end"], output: string, iteration = 0): Sh
     end,
     output,
     result: { job, outcome: "pass", seconds: 0, realMs: 0 },
-    verdictOn: (test) => ({ outcome: "fail", failure: { cause: test, reason: test } }),
+    verdictOn: (test) => ({ outcome: "fail", failure: failureWith({ cause: test }) }),
   };
 }
 

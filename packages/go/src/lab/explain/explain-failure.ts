@@ -3,14 +3,18 @@
 import { isDeepStrictEqual } from "node:util";
 import type { RunEnd } from "@raft-stress/engine/run/runner";
 import {
-  type FailureFinding,
-  findingOf,
+  hangOf,
+  invariantOf,
+  isHang,
+  isViolation,
   leadAt,
   type RunFailure,
   type ShownEvent,
+  symptomOf,
   type TimedVerdict,
-  violationSteps,
+  type WrongDelivery,
   withFindings,
+  withObserved,
 } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
 import { type ExecutionRecord, parseRecords } from "../../recorder/records.ts";
@@ -44,7 +48,7 @@ export function explainFailure(
   const processes = goroutinesOf(run.stacks ?? output);
   const labels = processes.flat().flatMap(({ server }) => (server ? [server] : []));
   // A run continues briefly after a violation, so ignore the later records.
-  const last = failure.kind === "violation" ? violationSteps(failure).at(-1)?.event : undefined;
+  const last = invariantOf(failure)?.evidence.at(-1)?.event;
   const all = parseRecords(run.notes).filter(({ event }) => !last || event < last);
   const crash = crashIn(output, failure.kind === "panic");
   const crashed =
@@ -53,12 +57,11 @@ export function explainFailure(
   const records = all.filter(
     ({ server }) => !server?.isKilled || isDeepStrictEqual(server, crashed),
   );
-  const hangs = failure.kind === "timeout" || failure.kind === "deadlock";
-  const endMs = run.entries?.at(-1)?.atMs ?? (hangs ? run.virtualMs : 0);
+  const endMs = run.entries?.at(-1)?.atMs ?? (isHang(failure) ? run.virtualMs : 0);
   const evidence = {
     failure,
-    run: new RecordedRun(records, labels, endMs, failure.hang?.sinceMs),
-    stacksAtMs: failure.hang && 1000 * verdict.seconds,
+    run: new RecordedRun(records, labels, endMs, hangOf(failure)?.sinceMs),
+    stacksAtMs: hangOf(failure) && 1000 * verdict.seconds,
     entries: run.entries ?? [],
     layout: run.layout,
     endpoints: run.endpoints,
@@ -78,8 +81,8 @@ function addExplanation(
   const { run, failure } = evidence;
   const isStall = category.kind === "noProgress" || category.kind === "noAnswer";
   const observed = cluesFor(category, evidence);
-  const traced = observed.isBlocked ? undefined : findingOf(failure, "explanation");
-  const label = traced || failure.kind === "violation" ? labelOf(evidence, 0) : undefined;
+  const traced = observed.isBlocked ? undefined : failure.findings.explanation;
+  const label = traced || isViolation(failure) ? labelOf(evidence, 0) : undefined;
   run.namedGroup = label && groupOf(label);
   const isInvolved = ({ server }: ExecutionRecord) =>
     observed.shown?.some(({ record }) => isSameServer(record.server, server)) ?? false;
@@ -93,43 +96,40 @@ function addExplanation(
   const lock = mayBeBlocked ? heldLock(evidence, findings) : undefined;
   const found = [...(lock ? [lock] : []), ...findings].flatMap((it) => factsOf(run, it));
   const facts = [...found, ...labgobErrors];
-  const observation = failure.observed && {
-    ...failure.observed,
-    // If a request or a goroutine is stuck, its own events say more than the servers' states.
-    isStall:
-      isStall &&
-      !failure.symptom &&
-      (category.kind === "noProgress" || !(steps.find((it) => !it.isLogged) ?? told)),
-  };
+  const symptom = symptomOf(failure);
+  // If a request or a goroutine is stuck, its own events say more than the servers' states.
+  const hasOwnEvents = category.kind !== "noProgress" && (steps.find((it) => !it.isLogged) ?? told);
   const annotated = withFindings(
-    { ...failure, ...(observation && { observed: observation }) },
-    told && { kind: "story", ...told.story },
+    failure.observed
+      ? withObserved(failure, { isStall: isStall && !symptom && !hasOwnEvents })
+      : failure,
+    { story: told?.story },
   );
   if (facts.length + steps.length === 0 && !told) return annotated;
-  const { place: reported, ...rest } = annotated;
-  const [headline, ...others] = failure.statements ?? [failure.reason];
+  const [headline, ...others] = invariantOf(failure)?.statements ?? [failure.reason];
   const known = traced ?? { sentence: headline!, facts: others };
   const group = label && run.hasGroups ? `In ${groupOf(label)}, ` : "";
-  const isOwn = !isTesterFile(reported?.split(":")[0] ?? "");
-  const place = isOwn && reported;
-  const explanation: FailureFinding = {
-    kind: "explanation",
+  const explanation = {
     sentence: group + known.sentence,
     facts: [...new Set([...facts, ...known.facts])],
     steps,
   };
-  const delivery =
-    failure.symptom?.kind === "applyOrder"
-      ? deliveryOf(observed, 0)
-      : failure.plan && failure.kind === "failed" && deliveryOf(observed, run.endMs - 1000);
-  const located = { ...rest, ...(place && { place }), ...(delivery && { delivery }) };
-  return withFindings(located, explanation, { kind: "leads", leads });
+  const isRejected = failure.context.plan && failure.kind === "failed";
+  const sinceMs = symptom?.kind === "applyOrder" ? 0 : isRejected ? run.endMs - 1000 : Infinity;
+  const delivery = deliveryOf(observed, sinceMs);
+  return withFindings(withoutTesterPlace(annotated), { explanation, leads, delivery });
+}
+
+function withoutTesterPlace(failure: RunFailure): RunFailure {
+  if (failure.kind !== "invariant") return failure;
+  const isInTester = isTesterFile(failure.place?.split(":")[0] ?? "");
+  return isInTester ? { ...failure, place: undefined } : failure;
 }
 
 /**
  * If an ApplyMsg is wrong, the receiver is not at fault, so a debugger stops where Raft sent it.
  */
-function deliveryOf({ shown = [] }: Clues, sinceMs: number): RunFailure["delivery"] {
+function deliveryOf({ shown = [] }: Clues, sinceMs: number): WrongDelivery | undefined {
   const record = shown.at(-1)?.record;
   const frame = record?.kind === "offer" && record.atMs > sinceMs && frameOf(record);
   return frame ? { event: record.event, goroutine: record.goroutine, ...frame } : undefined;

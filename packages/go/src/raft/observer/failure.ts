@@ -1,11 +1,13 @@
 // Describes a violation in a hand-written Raft, with the lines that wrote the state.
 import assert from "node:assert/strict";
-import { type InvariantViolation, withViolationFinding } from "@raft-stress/checks/invariants";
+import { type InvariantViolation, violatedInvariant } from "@raft-stress/checks/invariants";
 import {
   type Evidence,
+  type Failure,
+  failureAt,
   invariants,
-  type NewFailure,
   type ShownEvent,
+  type ViolatedInvariant,
   withFindings,
 } from "@raft-stress/results";
 import { functionOf, lineOf } from "../../verdict/frames.ts";
@@ -15,7 +17,7 @@ import type { StateName } from "../state-names.ts";
 import type { StateReading } from "./confirmation.ts";
 import type { NumberedWrite, WriteHistory } from "./history.ts";
 
-export type StateFailure = NewFailure & {
+export type StateFailure = Failure<ViolatedInvariant> & {
   /** Whether the server has restarted without something that it needed. */
   readonly isByRestart: boolean;
 };
@@ -65,24 +67,18 @@ export function failureOf(
     facts.push(unobservedReply);
   const name = namesByPart[partOf(last) ?? ""];
   steps.sort((a, b) => a.event - b.event);
-  return {
-    ...withFindings(withViolationFinding(details), {
-      kind: "explanation",
-      sentence: reason,
-      facts,
-      steps,
-    }),
-    kind: "violation",
+  const detected: ViolatedInvariant = {
+    ...violatedInvariant(details, reason, "go"),
     id: { ...details.id, ...(component && { component }) },
     cause,
     headline: cause,
-    reason,
-    event: last.event,
-    atMs: last.atMs,
     observed: { field: name && reading.fields[name], hasCode: true },
     sites: isRestart ? [] : stackSites(culprit.write.stack),
-    isByRestart,
   };
+  const context = { event: last.event, atMs: last.atMs, server: details.server };
+  const failure = failureAt<ViolatedInvariant>(detected, context);
+  const explanation = { sentence: reason, facts, steps };
+  return { ...withFindings(failure, { explanation }), isByRestart };
 }
 
 /** Returns the write between a server's two votes that cleared the first one. */

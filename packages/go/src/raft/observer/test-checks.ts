@@ -1,11 +1,12 @@
 // Checks the invariants on the state of a lab or a plain test, once its run has ended.
 import assert from "node:assert/strict";
 import {
-  findingOf,
-  type NewFailure,
+  type RunFailure,
   type ShownEvent,
   shownPath,
-  violationSteps,
+  type ViolatedInvariant,
+  withContext,
+  withFindings,
 } from "@raft-stress/results";
 import type { StateGaps } from "../state-invariants.ts";
 import { CheckPass } from "./check-pass.ts";
@@ -23,7 +24,7 @@ export type StateCheck =
       readonly whyCut: string | undefined;
       /** In the order of `invariantKeys`. */
       readonly checkCounts: readonly number[];
-      readonly violation: NewFailure | undefined;
+      readonly violation: RunFailure<ViolatedInvariant> | undefined;
     };
 
 export function checkCluster(
@@ -44,10 +45,9 @@ function inTimeline(
   { isByRestart: _, ...failure }: StateFailure,
   history: WriteHistory,
   cluster: TestCluster,
-): NewFailure {
-  const { event } = failure;
-  const explanation = findingOf(failure, "explanation");
-  assert(explanation !== undefined && event !== undefined, "a violation must have its events");
+): RunFailure<ViolatedInvariant> {
+  const { explanation } = failure.findings;
+  assert(explanation !== undefined, "a violation must have its events");
   const eventOf = (write: number) => history.all[write - 1]?.write.engineEvent ?? 0;
   const renumbered = (step: ShownEvent) => ({ ...step, event: eventOf(step.event) });
   const steps = explanation.steps.map((step) => ({
@@ -58,14 +58,9 @@ function inTimeline(
   const firstIndex = 1 - (cluster.reading.log?.commitShift ?? 0);
   if (firstIndex > 2)
     facts.push(`this report numbers entries from 1, and your code from ${firstIndex}`);
-  return {
-    ...failure,
-    event: eventOf(event),
-    findings: [
-      { kind: "violation", steps: violationSteps(failure).map(renumbered) },
-      { ...explanation, steps, facts },
-    ],
-  };
+  const moved = withContext(failure, { event: eventOf(failure.context.event) });
+  const explained = withFindings(moved, { explanation: { ...explanation, steps, facts } });
+  return { ...explained, evidence: failure.evidence.map(renumbered) };
 }
 
 export function placeOf({ stack }: Write): Pick<ShownEvent, "place" | "caller"> {

@@ -1,10 +1,10 @@
 // Describes a violated invariant: what happened, at which lines, and whose code is at fault.
 
-import { type InvariantViolation, withViolationFinding } from "@raft-stress/checks/invariants";
-import { withFindings } from "@raft-stress/results";
+import { type InvariantViolation, violatedInvariant } from "@raft-stress/checks/invariants";
+import { type RunFailure, runFailure, withFindings } from "@raft-stress/results";
 import type { RaftEvent } from "../../raft/event.ts";
 import { functionOf, qualifiedLineOf } from "../../verdict/frames.ts";
-import type { ClusterFailure } from "../failure.ts";
+import type { FailureHints } from "../failure.ts";
 import { type BlameContext, blame, blameSeparateBootstrap, restartOf } from "./blame.ts";
 import { framesOf, shownFrames } from "./sites.ts";
 import { isTermWrite, isVoteWrite } from "./translation.ts";
@@ -14,7 +14,10 @@ export function isTornVote({ details }: InvariantViolation): boolean {
   return details.symptom?.kind === "stableStorage" && details.evidence.length === 1;
 }
 
-export function failureOf(violation: InvariantViolation, context: BlameContext): ClusterFailure {
+export function failureOf(
+  violation: InvariantViolation,
+  context: BlameContext,
+): RunFailure & FailureHints {
   const { details, message } = violation;
   const { byNumber, eventNumber } = context;
   const reason = message.slice(`${details.property}: `.length);
@@ -48,21 +51,12 @@ export function failureOf(violation: InvariantViolation, context: BlameContext):
     const [frame] = shownFrames(byNumber.get(step.event)?.report, context.library);
     return { ...step, ...(frame && { place: qualifiedLineOf(frame) }) };
   });
+  const failure = runFailure(
+    { ...violatedInvariant(details, reason, "go"), id, cause, headline: cause, sites },
+    { event: eventNumber, atMs: report.atMs, server: details.server },
+  );
   return {
-    ...withFindings(withViolationFinding(details), {
-      kind: "explanation",
-      sentence: reason,
-      facts,
-      steps,
-    }),
-    kind: "violation",
-    id,
-    cause,
-    headline: cause,
-    reason,
-    event: eventNumber,
-    atMs: report.atMs,
-    sites,
+    ...withFindings(failure, { explanation: { sentence: reason, facts, steps } }),
     suspectDisks:
       faultyStorageServer === undefined ? [] : [{ server: faultyStorageServer, sinceMs: 0 }],
   };

@@ -1,11 +1,12 @@
 // Recognizes the bugs of hashicorp/raft in docs/reference/bugs-found.md. A bug of the application
 // can have the same symptom, so each needs evidence of its mechanism.
 import {
-  findingOf,
   formatSeconds,
+  invariantOf,
   type KnownBug,
   type RunFailure,
   withFindings,
+  withNotes,
 } from "@raft-stress/results";
 import { functionOf } from "../../verdict/frames.ts";
 import type { RaftRun } from "../raft-run.ts";
@@ -144,11 +145,12 @@ export function withKnownBug(run: FailedRun): RunFailure {
   if (found === undefined) return failure;
   const { name, issue, summary } = found;
   // The only fact of such a violation is that the user's code may be at fault instead.
-  const explanation = findingOf(failure, "explanation");
-  const explained = withFindings(failure, explanation && { ...explanation, facts: [] });
-  const knownBug = { name, library: hashicorp.name, issue, summary };
-  const notes = found.note && [found.note(run), ...(failure.notes ?? [])];
-  return { ...explained, ...(notes && { notes }), knownBug };
+  const { explanation } = failure.findings;
+  const explained = withFindings(failure, {
+    explanation: explanation && { ...explanation, facts: [] },
+    knownBug: { name, library: hashicorp.name, issue, summary },
+  });
+  return withNotes(explained, found.note ? [found.note(run)] : [], "first");
 }
 
 function hasOtherSuspect(run: Pick<FailedRun, "raftRun" | "record" | "reports">): boolean {
@@ -166,11 +168,12 @@ const ioError = "input/output error";
 
 /** Reports whether a server has lost its snapshot in a start during which it could not read one. */
 function hasSkippedSnapshot({ failure, record }: FailedRun): boolean {
-  if (failure.property !== "Stable Storage") return false;
+  if (invariantOf(failure)?.property !== "Stable Storage") return false;
   if (!failure.id?.component?.includes("*raft.FileSnapshotStore")) return false;
   const start = record.starts?.findLast(
     ({ server, atMs }) =>
-      server === findingOf(failure, "explanation")?.steps.at(-1)?.server && atMs <= failure.atMs!,
+      server === failure.findings.explanation?.steps.at(-1)?.server &&
+      atMs <= failure.context.atMs!,
   );
   return record.lines.some(
     ({ server, atMs, text }) =>
@@ -183,15 +186,15 @@ function hasSkippedSnapshot({ failure, record }: FailedRun): boolean {
 
 function violates({ failure }: FailedRun, invariants: string[], functions: string[]): boolean {
   const isBlamed = (name: string) => failure.id?.component === `${hashicorp.name} (${name})`;
-  return invariants.includes(failure.property ?? "") && functions.some(isBlamed);
+  return invariants.includes(invariantOf(failure)?.property ?? "") && functions.some(isBlamed);
 }
 
 /** Reports whether the heartbeat handler made one of the violator's changes to or from its term. */
 function hasTermFromHeartbeat({ failure, reports }: FailedRun): boolean {
-  const violator = findingOf(failure, "explanation")?.steps.at(-1)?.server;
+  const violator = failure.findings.explanation?.steps.at(-1)?.server;
   const states = reports.all.filter(
     ({ kind, server, atMs }) =>
-      kind === reportKinds.state && server === violator && atMs <= failure.atMs!,
+      kind === reportKinds.state && server === violator && atMs <= failure.context.atMs!,
   );
   const terms = states.map(({ values }) => values[1]!);
   const raise = states[terms.indexOf(Math.max(...terms))];

@@ -1,11 +1,13 @@
 // Checks Raft's invariants on the states that the servers of a run have reported.
+
 import { parseSteps } from "@raft-stress/plans";
+import type { RunFailure } from "@raft-stress/results";
 import { CheckPass, type PassSettings } from "../../raft/observer/check-pass.ts";
 import type { StateFailure } from "../../raft/observer/failure.ts";
 import type { StateReports } from "../../raft/observer/reports.ts";
 import { gapTexts, reasonsOff, type StateGaps } from "../../raft/state-invariants.ts";
 import type { EventSequence } from "../event-sequence.ts";
-import type { ClusterFailure } from "../failure.ts";
+import type { FailureHints } from "../failure.ts";
 import type { RaftRun, RaftRunChecks } from "../raft-run.ts";
 import type { ServiceLog } from "../service-log.ts";
 import { clusterLanguage } from "../steps.ts";
@@ -23,8 +25,9 @@ function gapsOfPlan(plan: string): StateGaps {
   return {};
 }
 
-function withSuspectDisk({ isByRestart, ...failure }: StateFailure): ClusterFailure {
-  return { ...failure, suspectDisks: isByRestart ? [{ server: failure.server!, sinceMs: 0 }] : [] };
+function withSuspectDisk({ isByRestart, ...failure }: StateFailure): RunFailure & FailureHints {
+  const suspectDisks = isByRestart ? [{ server: failure.context.server!, sinceMs: 0 }] : [];
+  return { ...failure, suspectDisks };
 }
 
 /** Checks the reports of one run as they arrive, and once more if its events are to be shown. */

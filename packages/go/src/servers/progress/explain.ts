@@ -1,7 +1,6 @@
 // Explains a liveness failure of real servers: who stopped doing what, and what it logged then.
 import { linesLoggedAt, loggedStep } from "@raft-stress/checks/explain";
 import {
-  findingOf,
   type LeadBasis,
   leadAt,
   type RunFailure,
@@ -9,6 +8,8 @@ import {
   shownPath,
   withFindings,
   withLeads,
+  withNotes,
+  withObserved,
 } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import { type EventNumbering, eventAt as numberOf } from "../../recorder/event-numbering.ts";
@@ -65,7 +66,7 @@ export function withLostProgress(
 ): RunFailure & FailureHints {
   const entries = run.sequence.recording?.entries;
   // The story of an operation that was applied, but not answered, is more exact.
-  if (clues === undefined || entries === undefined || findingOf(failure, "story")) return failure;
+  if (clues === undefined || entries === undefined || failure.findings.story) return failure;
   const stall = stallOf(run, entries);
   const loop = clues.loops.find(({ server }) => server === stall?.server) ?? clues.loops[0];
   const inLoop = loop && loopStep(loop, entries);
@@ -97,19 +98,12 @@ export function withLostProgress(
   const hasCode =
     blocked === undefined &&
     (inLoop !== undefined || (stall.hasCode ?? inCode?.place !== undefined));
-  const explained = withFindings(failure, {
-    kind: "explanation",
-    sentence: stall.sentence,
-    facts: [],
-    steps: steps.sort(byTime),
-  });
-  const notes = [...clues.pileUps, ...(failure.notes ?? [])];
+  const explanation = { sentence: stall.sentence, facts: [], steps: steps.sort(byTime) };
+  const explained = withNotes(withFindings(failure, { explanation }), clues.pileUps, "first");
   return {
-    ...withLeadsAt(explained, "progress", [first, inLoop]),
-    ...(notes.length > 0 && { notes }),
+    ...withLeadsAt(withObserved(explained, { hasCode }), "progress", [first, inLoop]),
     // A site with a `wait` is on the path from a blocked goroutine.
     sites: (failure.sites ?? []).filter(({ place, wait }) => wait || !idlePlaces.includes(place)),
-    observed: { ...failure.observed, hasCode },
   };
 }
 
@@ -122,7 +116,7 @@ function withoutStall(
 ): RunFailure {
   const shown = withLeadsAt(failure, "dependence", [inLoop, last]);
   if (inLoop === undefined) return withLeadsAt(shown, "progress", [clue]);
-  return { ...shown, observed: { ...failure.observed, hasCode: true } };
+  return withObserved(shown, { hasCode: true });
 }
 
 function withLeadsAt(

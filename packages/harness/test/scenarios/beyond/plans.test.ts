@@ -64,7 +64,7 @@ it("fails a Raft whose election timer is reset by requests of older terms", asyn
   expect((await runPlan(plan, raft)).failure).toBeUndefined();
   const { failure } = await runPlan(`${plan} flood`, raft);
   expect(failure!.cause).toBe("a healed majority elected no leader within 20 s");
-  expect(failure!.plan!.at(-1)).toMatch(/requests of old terms keep arriving$/);
+  expect(failure!.context.plan!.lines.at(-1)).toMatch(/requests of old terms keep arriving$/);
 });
 
 it("restarts no server of a Raft that persists nothing, and counts that", async () => {

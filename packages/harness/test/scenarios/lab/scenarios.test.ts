@@ -36,7 +36,7 @@ describe("a Raft with a fixed leader", () => {
     for (const { outcome, failure } of results) {
       expect(outcome).toBe("fail");
       expect(failure?.cause).toBe(cause);
-      expect(failure?.step).not.toBe("set up the cluster");
+      expect(failure?.context.step).not.toBe("set up the cluster");
     }
   });
 });

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Failure, findingOf } from "@raft-stress/results";
+import type { Failure } from "@raft-stress/results";
 import { afterAll, expect, it } from "vitest";
 import {
   atOnce,
@@ -39,7 +39,7 @@ it("each mutant is found, and the first sentence names the fault", async () => {
         ({ failure } = await harness.runIteration(job, makeRaft, { ...settings, record: true }));
     }
     expect(failure, mutant.name).toBeDefined();
-    const explanation = findingOf(failure, "explanation");
+    const explanation = failure?.findings.explanation;
     const sentence = explanation?.sentence ?? failure?.reason;
     const facts = (explanation?.facts ?? []).slice(0, 3).map((fact) => `  - ${fact}\n`);
     if (explanation !== undefined) expectShort(explanation.sentence);

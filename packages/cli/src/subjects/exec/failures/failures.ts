@@ -2,12 +2,16 @@
 import {
   causeOf,
   foundBy,
+  type Identity,
   keptMessage,
   lastError,
   type NewFailure,
+  nonEmpty,
   type RunFailure,
+  runFailure,
   shownPath,
   withFormer,
+  withFurtherFailures,
 } from "@raft-stress/results";
 import { readLines } from "@raft-stress/system/files";
 import { noMessage } from "../../../results/cause-count.ts";
@@ -22,17 +26,22 @@ import {
   type RunnerMessage,
   type SourceLocation,
 } from "./messages.ts";
-import { withWholeMessage } from "./unknown-format.ts";
+import { asFailedTest, withWholeMessage } from "./unknown-format.ts";
 
 const maxExcerptLines = 4;
 
 /** The failure used for a failed test whose runner gives no message. */
-export const withoutMessage: NewFailure = {
+export const withoutMessage = runFailure({
   kind: "failed",
   id: { check: noMessage.check },
   cause: noMessage.cause,
   reason: noMessage.cause,
-};
+});
+
+const orNoMessage = (found: NewFailure | undefined) =>
+  found ? unclassified(found) : withoutMessage;
+
+export const unclassified = (found: NewFailure) => runFailure({ ...found, kind: "other" });
 
 /**
  * Returns at least one failure. `summary` is the runner's short form of the message. `more` is
@@ -47,7 +56,7 @@ export function failuresIn(
   // Go's output needs its own reader. Tools such as gotestsum copy it into their reports.
   const found = knownFailure(text);
   const goResult = goFailure(text, project);
-  if (goResult) return narrowFailures(found!, [goResult]);
+  if (goResult) return narrowFailures(found!, [unclassified(goResult)]);
   const messages = outerErrors(text, summary);
   const isLocated = found?.id.location !== undefined;
   const outer = messages.map((message, i) => {
@@ -56,7 +65,7 @@ export function failuresIn(
   });
   // A Go test that exits the process prints no `--- FAIL` line.
   if (/^(?:=== RUN |FAIL\t)/m.test(text))
-    return narrowFailures(outer[0]!, [goCause(text, project) ?? withoutMessage]);
+    return narrowFailures(outer[0]!, [orNoMessage(goCause(text, project))]);
   const inner = innerErrors(text, messages[0]!)?.map((each) => failureOf(each, project));
   if (inner) return narrowFailures(outer[0]!, inner);
   if (more === undefined || !messages[0]!.isFreeText) return outer;
@@ -65,11 +74,11 @@ export function failuresIn(
 
 /** Marks failures as more specific versions of `broad`. */
 export function narrowFailures(
-  broad: RunFailure,
+  broad: Identity,
   failures: readonly RunFailure[],
 ): readonly RunFailure[] {
   const former = broad.cause === noMessage.cause ? undefined : broad;
-  return failures.map((each) => withFormer({ kind: "failed", ...each }, "innerError", former));
+  return failures.map((each) => withFormer(asFailedTest(each), "innerError", former));
 }
 
 /** Returns the errors with a stack that an unknown runner has printed. */
@@ -78,7 +87,7 @@ export function failuresWithStacks(output: string, project: Project): readonly R
 }
 
 /** Returns the failures with a source line in the output of a test or a command, if it has any. */
-export function locatedFailures(output: string, project: Project): readonly NewFailure[] {
+export function locatedFailures(output: string, project: Project): readonly RunFailure[] {
   const messages = exceptionGroup(output) ?? printedAssertions(output);
   return messages.map((each) => failureOf(each, project));
 }
@@ -94,19 +103,20 @@ export function failuresOfProcess(
   output: string,
   ending: string | undefined,
   project: Project,
-): readonly NewFailure[] {
+): readonly RunFailure[] {
   const check = `ended/${ending && causeOf(ending).cause}`;
   // How far a test got before its time limit varies from run to run.
-  if (ending && /time/i.test(ending)) return [{ ...causeOf(ending), id: { check } }];
+  if (ending && /time/i.test(ending)) return [unclassified({ ...causeOf(ending), id: { check } })];
   const known = knownFailure(output);
-  const located = [...locatedFailures(output, project), ...(known?.id.location ? [known] : [])];
+  const ofKnown = known?.id.location ? [unclassified(known)] : [];
+  const located = [...locatedFailures(output, project), ...ofKnown];
   // Drop everything up to GoogleTest's `[ RUN ]` line, because it is the same in every run.
   const testOutput = output.replace(/^[\s\S]*^\[ RUN {6}\] .*$/m, "").replace(progressLines, "");
   if (ending === undefined)
-    return located.length > 0 ? located : [lastError(testOutput) ?? withoutMessage];
-  const last = testOutput.trim().split("\n").at(-1)!;
-  const message = located.at(-1) ?? lastError(last);
-  if (message === undefined) return [{ ...causeOf(ending), id: { check } }];
+    return located.length > 0 ? located : [orNoMessage(lastError(testOutput))];
+  const last = located.length > 0 ? undefined : lastError(testOutput.trim().split("\n").at(-1)!);
+  const message = last ? unclassified(last) : located.at(-1);
+  if (message === undefined) return [unclassified({ ...causeOf(ending), id: { check } })];
   return [...located.slice(0, -1), foundBy(check, causeOf(ending).cause, message)];
 }
 
@@ -117,7 +127,7 @@ export function joinFailures(failures: readonly RunFailure[]): RunFailure | unde
     for (const each of [failure, ...further])
       if (!byCause.has(each.cause)) byCause.set(each.cause, each);
   const [first, ...further] = byCause.values();
-  return further.length === 0 ? first : { ...first!, further };
+  return first && withFurtherFailures(first, further);
 }
 
 /** Returns the source line at a location, if it is in the user's own code. */
@@ -128,7 +138,7 @@ export function siteOf(role: string, { file, line }: SourceLocation, project: Pr
   return { role, place: `${shownPath(path)}:${line}`, ...(source && { source }) };
 }
 
-function failureOf({ text, stack }: RunnerMessage, project: Project): NewFailure {
+function failureOf({ text, stack }: RunnerMessage, project: Project): RunFailure {
   const [headline, ...rest] = text.split("\n").filter((line) => line.trim() !== "");
   const userFrames = stack.filter(({ file }) => project.find(file) !== undefined);
   const excerpt = excerptOf(rest);
@@ -142,15 +152,15 @@ function failureOf({ text, stack }: RunnerMessage, project: Project): NewFailure
   const [inner, caller] = locations;
   const withoutCaller = caller && !isTestLocation(inner!) ? causeAt(inner!) : undefined;
   const location = locations.join(", ") || undefined;
-  const failure: NewFailure = {
+  const failure = runFailure({
     kind: "failed",
     id: headline ? { ...id, location } : location ? { location } : { check: noMessage.check },
     cause,
     reason,
-    ...(excerpt.length > 0 && { excerpt }),
-    ...(rest.length > maxExcerptLines && keptMessage(text)),
-    ...(sites.length > 0 && { sites }),
-  };
+    excerpt: nonEmpty(excerpt),
+    wholeMessage: rest.length > maxExcerptLines ? keptMessage(text) : undefined,
+    sites: nonEmpty(sites),
+  });
   return withFormer(failure, "callingLine", withoutCaller);
 }
 

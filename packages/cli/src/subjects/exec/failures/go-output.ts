@@ -53,6 +53,10 @@ export function goTestFailure(output: string, test: string, project: Project): R
   const causeIn = (text: string) =>
     goCause(text, project) ?? unspecificCause("the test has ended the process without a message");
   const { failure } = judgeFailure(1, output, { test, limit, isGo: true, causeIn });
-  const { exitStatus: _, ...own } = failure!;
-  return { ...own, reason: own.reason.replace(exitStatusSuffix, "") };
+  const { reason, context } = failure!;
+  return {
+    ...failure!,
+    reason: reason.replace(exitStatusSuffix, ""),
+    context: { ...context, exitStatus: undefined },
+  };
 }

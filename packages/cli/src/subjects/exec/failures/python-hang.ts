@@ -29,6 +29,6 @@ export function withPythonStack(failure: RunFailure, output: string, project: Pr
     (frame, i) => siteOf(i === 0 ? "waits" : "from", frame, project)!,
   );
   const reason = `${cause}; the log has all threads`;
-  const located = { ...failure, id: idAt("timeout", position), cause, reason, sites };
+  const located: RunFailure = { ...failure, id: idAt("timeout", position), cause, reason, sites };
   return withFormer(located, "pythonHang", failure);
 }

@@ -11,9 +11,13 @@ import {
   withFormer,
 } from "@raft-stress/results";
 
+/** A failure that belongs to a test of a runner has at least that kind. */
+export const asFailedTest = (failure: RunFailure): RunFailure =>
+  failure.kind === "other" ? { ...failure, kind: "failed" } : failure;
+
 /** Marks a failure as a more specific version of `broad`. */
 export function replacing(broad: RunFailure, failure: RunFailure): RunFailure {
-  return withFormer({ kind: "failed", ...failure }, "wholeMessage", broad);
+  return withFormer(asFailedTest(failure), "wholeMessage", broad);
 }
 
 /** Some converters give every failure the same words. */

@@ -1,5 +1,11 @@
 // Reads the output of `cargo test`, or of a test binary of Rust.
-import { causeOf, prefixed, type RunFailure, unspecificCause } from "@raft-stress/results";
+import {
+  causeOf,
+  prefixed,
+  type RunFailure,
+  runFailure,
+  unspecificCause,
+} from "@raft-stress/results";
 import type { Project } from "../../../results/fingerprint/project.ts";
 import type { CaseResult } from "../../../results/run-result.ts";
 import { failuresIn, joinFailures } from "../failures/failures.ts";
@@ -171,11 +177,8 @@ function crashIn(text: string): RunFailure | undefined {
   const message = /^(?:thread '.*' .*has overflowed|memory allocation of).*/m.exec(text)?.[0];
   const phrase = `the tests of ${binary} were killed by ${signal}`;
   const found = message ? prefixed(phrase, causeOf(message)) : unspecificCause(phrase);
-  return {
-    kind: "signal",
-    ...found,
-    id: { ...found.id, check: `signal/${signal}`, component: binary },
-  };
+  const id = { ...found.id, check: `signal/${signal}`, component: binary };
+  return runFailure({ kind: "signal", ...found, id });
 }
 
 /**

@@ -2,6 +2,7 @@
 import { unspecificCause } from "@raft-stress/results";
 import type { Project } from "../../../results/fingerprint/project.ts";
 import type { CaseResult } from "../../../results/run-result.ts";
+import { unclassified } from "../failures/failures.ts";
 import { goTestFailure } from "../failures/go-output.ts";
 import { type RunnerReport, sections } from "./report.ts";
 
@@ -46,7 +47,7 @@ export function testsOfPackage(given: GoPackage, project: Project): RunnerReport
     cases.push({ ...ended, passedSubtests, ...(failure && { failure }) });
   }
   if (hasFailed && text.trim() === "" && !line.includes("[")) {
-    const crash = unspecificCause(`the output does not say why ${target} has failed`);
+    const crash = unclassified(unspecificCause(`the output does not say why ${target} has failed`));
     return { cases, isComplete: false, hasUnnamed: true, crash };
   }
   const hasStopped = hasFailed && line !== "" && !/^(?:FAIL|PASS)$/m.test(text);

@@ -1,4 +1,4 @@
-import { type RunFailure, unspecificCause } from "@raft-stress/results";
+import { runFailure, unspecificCause } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
 import { failuresIn, joinFailures, narrowFailures } from "../failures/failures.ts";
 import { amendTests } from "../junit/cases.ts";
@@ -80,10 +80,10 @@ export const jest: Runner = {
   },
 };
 
-const notLoaded: RunFailure = {
+const notLoaded = runFailure({
   kind: "failed",
   ...unspecificCause(
     "a test file failed to run, and the report leaves it out: set " +
       "JEST_JUNIT_REPORT_TEST_SUITE_ERRORS=true",
   ),
-};
+});

@@ -1,4 +1,4 @@
-import { causeOf } from "@raft-stress/results";
+import { causeOf, runFailure } from "@raft-stress/results";
 import type { JunitReport } from "../junit/cases.ts";
 import type { Runner } from "./runner.ts";
 import { after, eachMatch, sessions } from "./sessions.ts";
@@ -48,5 +48,5 @@ function withJvmExit(report: JunitReport, output: string, exit: RegExp): JunitRe
   const test = /Crashed tests:\n(?:\[ERROR\] )?(\S+)/.exec(output)?.[1];
   const cause = `a JVM exited with status ${status} while it ran ${test ?? "tests"}`;
   const id = { check: `jvm-exit/${status}`, component: test };
-  return { ...report, crash: { ...causeOf(cause), id, cause } };
+  return { ...report, crash: runFailure({ ...causeOf(cause), kind: "other", id, cause }) };
 }

@@ -1,4 +1,4 @@
-import { causeOf, foundBy, type RunFailure } from "@raft-stress/results";
+import { causeOf, foundBy, type RunFailure, runFailure } from "@raft-stress/results";
 import type { Project } from "../../../results/fingerprint/project.ts";
 import type { CaseResult } from "../../../results/run-result.ts";
 import { failuresIn, joinFailures, withoutMessage } from "../failures/failures.ts";
@@ -163,7 +163,8 @@ function readSession(text: string, summary: string | undefined, project: Project
 function abortsIn(text: string): readonly RunFailure[] {
   const lines = /^(?:INTERNALERROR> (.+)|!+ ((?:KeyboardInterrupt|\S*Exit:).*?) !+)$/gm;
   const [, internal, why = internal] = [...text.matchAll(lines)].at(-1) ?? [];
-  return why ? [{ kind: "failed", ...foundBy("aborted", "pytest was aborted", causeOf(why)) }] : [];
+  const found = why && foundBy("aborted", "pytest was aborted", causeOf(why));
+  return found ? [runFailure({ kind: "failed", ...found })] : [];
 }
 
 const partHeading =

@@ -39,5 +39,7 @@ function mayFollowFromRestart(failure: RunFailure, { cluster }: GoRun): boolean 
   const restart = starts.find(({ atMs }) => atMs > recoveredMs);
   if (restart === undefined) return false;
   const all: readonly RunFailure[] = [failure, ...(failure.further ?? [])];
-  return all.every(({ kind, atMs = Infinity }) => kind !== "race" && atMs >= restart.atMs);
+  return all.every(
+    ({ kind, context: { atMs = Infinity } }) => kind !== "race" && atMs >= restart.atMs,
+  );
 }

@@ -16,7 +16,7 @@ import {
   testFileError,
   waitsIn,
 } from "@raft-stress/go/cluster-verdict";
-import { formatSeconds, type RunFailure, shownPath } from "@raft-stress/results";
+import { formatSeconds, type RunFailure, runFailure, shownPath } from "@raft-stress/results";
 import type { QualificationKind } from "@raft-stress/results/facts";
 import { variationOf } from "../../../options/table.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
@@ -112,7 +112,8 @@ function showsWorkingCluster(attempt: TrialRun): boolean {
 
 function setUpError({ file, save }: TrialContext, attempt: TrialRun): UserError {
   const { run, result, variation } = attempt;
-  const failure = run.trialFailure ?? testFileError("Setup calls t.Skip, or TestMain runs no test");
+  const skipped = testFileError("Setup calls t.Skip, or TestMain runs no test");
+  const failure = run.trialFailure ?? runFailure({ ...skipped, kind: "failed" });
   const where = isTestFileError(failure) ? "" : save({ ...result, variation }, outputOf(attempt));
   return new UserError(describeTrialFailure(file, failure, run) + where, exitCodes.notLoaded);
 }
@@ -286,7 +287,9 @@ function problemOf(end: string | undefined): string {
 
 /** A trial has no plan, but some of its checks isolate servers. */
 function interventionLines(failure: RunFailure, { cluster }: GoRun): readonly string[] {
-  const last = cluster?.interventions.findLast(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
+  const last = cluster?.interventions.findLast(
+    ({ atMs }) => atMs <= (failure.context.atMs ?? Infinity),
+  );
   return last ? [`  at ${formatSeconds(last.atMs)}, the trial had ${last.text}`] : [];
 }
 

@@ -18,7 +18,7 @@ interface DelayedRun {
 
 export async function delayLeads(run: DelayedRun): Promise<readonly Lead[]> {
   const { outline, failure, failedAt, hasSlowLines } = run;
-  const { stalls = [], proof } = failure;
+  const [{ proof }, { stalls = [] }] = [failure, failure.context];
   const delays = outline.entries.filter(({ topic }) => topic === "SLOW");
   const needed = stalls.findIndex(({ isNeeded }) => isNeeded);
   // With slow lines, a run has no other delays.

@@ -3,11 +3,14 @@
 import { leadOfEntry, sliceLeads } from "@raft-stress/go";
 import { mayBeIdle } from "@raft-stress/go/diagnose";
 import {
-  findingOf,
+  hangOf,
+  isHang,
+  isViolation,
   type Lead,
   leadAt,
   type RunFailure,
   type ShownEvent,
+  withDescription,
   withFindings,
 } from "@raft-stress/results";
 import { endless, type Scope, type Timeline, textOf } from "@raft-stress/timeline";
@@ -60,7 +63,7 @@ export class PageRecorder {
 
   async record(run: RunResult, scope: Scope, signal: AbortSignal) {
     const recorded = await this.#recordedRun(run, signal);
-    const end = run.failure?.hang?.recorded;
+    const end = hangOf(run.failure)?.recorded;
     const beginning = end && (await recorded.recordUntil(end, scope));
     if (beginning !== undefined) return beginning;
     // The roles in the diagram of a plain test come from the writes of its nodes.
@@ -98,7 +101,7 @@ export class PageRecorder {
     });
     const servers = serversIn(entries);
     // A violation has its own events.
-    if (run.failure!.kind === "violation") return { ...run, entries, servers };
+    if (isViolation(run.failure)) return { ...run, entries, servers };
     const waits = lastWaitsOf(timeline, run.failure!);
     const record = async (scope: Scope) => {
       const recording = await recorded.record(scope);
@@ -111,7 +114,7 @@ export class PageRecorder {
       ...(end === undefined ? [] : [leadOfEntry("check", timeline, end)]),
     ];
     // The reports of a data race and of a lock that is never released have their lines already.
-    const isExplained = run.failure!.kind === "race" || !!findingOf(run.failure, "explanation");
+    const isExplained = run.failure!.kind === "race" || !!run.failure?.findings.explanation;
     const isSliced = timeline.whyNoCode === undefined && !isExplained;
     // Where failing runs part from passing ones is nearer to the bug than the check.
     const branch = known.find(({ basis, event }) => basis === "correlation" && event !== undefined);
@@ -130,8 +133,10 @@ export class PageRecorder {
     const leads = [...delays, ...dependences, ...checks];
     const overdue = end && isSliced ? await overdueSites(end, record) : [];
     const sites = [...(run.failure!.sites ?? []), ...overdue];
-    const located = { ...run.failure!, ...(overdue.length > 0 && { sites }) };
-    const failure = withFindings(located, { kind: "leads", leads });
+    const located = withDescription(run.failure!, {
+      sites: overdue.length > 0 ? sites : undefined,
+    });
+    const failure = withFindings(located, { leads });
     const outlined = { ...run, failure, entries, servers };
     return servers > 1 ? this.#withState(outlined, signal) : outlined;
   }
@@ -152,13 +157,13 @@ const serversIn = (entries: readonly { readonly server: number }[]) =>
 
 /** If no statement has failed the test, it matters where its goroutines wait. */
 function outlineOf({ failure, events = 0 }: RunResult): Scope {
-  if (failure?.kind !== "deadlock" && failure?.kind !== "timeout") return { windows: [] };
+  if (!isHang(failure)) return { windows: [] };
   return { windows: [[Math.max(events - lastEvents, 0), endless]], waits: true };
 }
 
 /** Returns the endless waits that the report explains or lists, or else the test's own. */
 function lastWaitsOf({ waits = [] }: Timeline, failure: RunFailure): readonly ShownEvent[] {
-  const explained = findingOf(failure, "explanation")?.steps ?? [];
+  const explained = failure.findings.explanation?.steps ?? [];
   const { sites = [] } = failure;
   const blocked = sites.filter(({ wait }) => wait !== undefined && !mayBeIdle(wait));
   const named = [explained, blocked].find(({ length }) => length > 0) ?? sites.slice(0, 1);

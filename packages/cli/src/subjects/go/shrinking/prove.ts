@@ -1,7 +1,14 @@
 // `Backend.reduce` for a Go package on the virtual clock.
 
 import type { Variation } from "@raft-stress/engine/run/variation";
-import type { Proof, RunFailure } from "@raft-stress/results";
+import {
+  hangOf,
+  overlaid,
+  type Proof,
+  type RunContext,
+  withContext,
+  withProof,
+} from "@raft-stress/results";
 import { runsToConfirm } from "../../../results/control.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import { minBudgetMs } from "../../../running/budget.ts";
@@ -34,7 +41,7 @@ export async function prove(
 ): Promise<Reduction> {
   const { failure, external, outcome } = request.run;
   // A run in real time is not reproducible.
-  const isRepeatable = failure?.kind !== undefined && external === undefined;
+  const isRepeatable = failure !== undefined && failure.kind !== "other" && external === undefined;
   if (!isRepeatable || outcome === "nondeterministic" || failure.kind === "spinning")
     return { type: "unrecorded" };
   return new Prover(experiments, request, options).reduce();
@@ -84,7 +91,7 @@ class Prover {
       const stalls = searched?.own?.stalls;
       // Recording a run up to its time limit would take long and show little.
       const isShortHang = failure!.observed?.isPlainTest && length <= maxHangEvents;
-      const isRecordable = isShortHang || failure!.hang !== undefined;
+      const isRecordable = isShortHang || hangOf(failure) !== undefined;
       if (outcome === "timeout" && !isRecordable) return { type: "unrecorded", proof, stalls };
       return record({ seed, violationAt, proof, stalls, ...(variation && { variation }) });
     });
@@ -140,7 +147,7 @@ interface ShownRun {
   readonly violationAt?: number | undefined;
   readonly proof: Proof | undefined;
   /** Replaces the stalls of the original failed run. */
-  readonly stalls?: RunFailure["stalls"];
+  readonly stalls?: RunContext["stalls"];
   /** Whether it differs from the original failed run, and so needs its own log. */
   readonly isNew?: boolean;
 }
@@ -152,7 +159,7 @@ async function recordRun(
 ): Promise<Reduction> {
   const signal = deadlines.repetitions;
   const caveat = isNew && variation?.plan ? "; the plan and log shown are still the original" : "";
-  const stalls = isNew ? undefined : (marked ?? run.failure?.stalls);
+  const stalls = isNew ? undefined : (marked ?? run.failure?.context.stalls);
   let reduction: Reduction = {
     type: "unrecorded",
     stalls,
@@ -165,12 +172,10 @@ async function recordRun(
       reduction = { type: "notRepeated", isInexact: rerun.traceHash === undefined };
       return;
     }
-    const failure = {
-      ...rerun.failure!,
-      ...(stalls && { stalls }),
-      ...(isNew && same),
-      ...(proof && { proof }),
-    };
+    const first = withContext(rerun.failure!, { stalls });
+    const { explanation, story, leads } = same.findings;
+    const { findings } = (explanation ?? story ?? leads) ? same : first;
+    const failure = withProof(isNew ? overlaid({ ...first, findings }, same) : first, proof);
     const result = { ...rerun, failure, ...(variation && { variation }) };
     reduction = { type: "recorded", run: result, log: isNew ? saveLog(result) : run.log };
   };
@@ -179,7 +184,7 @@ async function recordRun(
     variation: variation ?? {},
     violationAt,
     isRace: run.failure?.kind === "race",
-    hangs: run.failure?.hang !== undefined,
+    hangs: hangOf(run.failure) !== undefined,
     earlier: isNew ? undefined : run,
     signal,
     detailsSignal: deadlines.whole.signal,

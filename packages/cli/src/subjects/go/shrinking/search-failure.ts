@@ -1,8 +1,9 @@
 // Chooses the experiments for one failure, and their order.
+
 import { sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
+import { isHang } from "@raft-stress/results";
 import type { FailedRun } from "../../../results/tally.ts";
 import type { ProvenLines, ReduceRequest } from "../../../running/reduction.ts";
-import { isHang } from "../hangs.ts";
 import { orderOf } from "../test-order/order-of.ts";
 import type { Experiments } from "./experiments.ts";
 import { findCause } from "./find-cause.ts";
@@ -43,7 +44,7 @@ export async function searchFailure(
 ): Promise<Searched | undefined> {
   const { job, log, failure, length } = run;
   const { onProgress, maySearch, isBrief = false, replayedLog = log } = options;
-  const isCheapToBisect = failure?.stalls !== undefined && length <= shortRunEvents;
+  const isCheapToBisect = failure?.context.stalls !== undefined && length <= shortRunEvents;
   if (!maySearch && (provenLines || !isCheapToBisect)) return undefined;
 
   const { capacity } = experiments;
@@ -92,7 +93,7 @@ function storedTrials(log: string | undefined, identity: string, { notify }: Sea
 
 async function searchOwn(trials: Trials, { failure }: FailedRun): Promise<Found> {
   const isRepeated = await trials.begin();
-  return isRepeated ? { own: await bisectOwnDelays(trials, failure?.stalls) } : {};
+  return isRepeated ? { own: await bisectOwnDelays(trials, failure?.context.stalls) } : {};
 }
 
 async function searchShared(
@@ -125,8 +126,8 @@ async function searchAll(
   if (plan !== undefined)
     return shrinkPlan(trials, plan, (failedRun) => findLines(trials, experiments, failedRun));
   // A lab's runs are long, and most of its failures need no preemption at all.
-  const bisectsFirst = !experiments.isLab || failure?.stalls !== undefined;
-  const own = bisectsFirst ? await bisectOwnDelays(trials, failure?.stalls) : undefined;
+  const bisectsFirst = !experiments.isLab || failure?.context.stalls !== undefined;
+  const own = bisectsFirst ? await bisectOwnDelays(trials, failure?.context.stalls) : undefined;
   return { own, finding: await findCause(trials, experiments) };
 }
 

@@ -1,10 +1,8 @@
 // Derives the outcome of each test from the processes that the tests have shared.
 import { judgeGoPass, SharedOutput } from "@raft-stress/go/diagnose";
-import type { RunFailure, Verdict } from "@raft-stress/results";
+import { isHang, type RunFailure, type Verdict } from "@raft-stress/results";
 import type { RunResult } from "../../../results/run-result.ts";
 import { parseLabLine } from "../../process/lab-line.ts";
-import { isHang } from "../hangs.ts";
-
 /** A process of several tests that has ended, in the simulation or in real time. */
 export interface SharedProcess {
   /**

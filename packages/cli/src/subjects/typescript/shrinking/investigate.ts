@@ -2,7 +2,7 @@
 // plan, with different random numbers after certain events, and with fewer RPCs and faults.
 import type { RunSettings } from "@raft-stress/harness";
 import { formatPlan, labLanguage, parseSteps } from "@raft-stress/plans";
-import { formatSeed, parseSeed, runSeed, testMistakeCheck } from "@raft-stress/results";
+import { formatSeed, isThrown, parseSeed, runSeed, testMistakeCheck } from "@raft-stress/results";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Budget } from "../../../running/budget.ts";
 import { leaveOut, type Reduced } from "../../../running/leave-out.ts";
@@ -59,7 +59,7 @@ export async function reduceBuiltIn(
     return { type: "unrecorded" };
   // The error is in the user's test, not in the Raft, so there is nothing to search for.
   if (failure.id?.check === testMistakeCheck) return { type: "unrecorded" };
-  const failed = { job, events, cause, isSafety: failure.aspect === "safety" };
+  const failed = { job, events, cause, isSafety: isThrown(failure) && failure.aspect === "safety" };
   const found = await investigate(
     untilCancelled(executor, deadlines.repetitions),
     failed,

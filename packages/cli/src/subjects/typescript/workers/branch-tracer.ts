@@ -63,7 +63,9 @@ export class BranchTracer {
     const branches: BranchTrace = { visits: this.#visits, endMs: this.#simulation!.nowMs };
     this.#simulation = undefined;
     // Hooks move the columns of a stack and change V8's messages, and so the cause of an exception.
-    const hasStack = hooked.failure?.stack !== undefined || hooked.outcome === "crash";
+    const { failure, outcome } = hooked;
+    const isError = failure?.kind === "error" || failure?.kind === "other";
+    const hasStack = (isError && failure.stack !== undefined) || outcome === "crash";
     return { ...(hasStack ? await runPlain(job, settings) : hooked), branches };
   }
 }

@@ -9,7 +9,7 @@ import {
   withReplicaEvidence,
 } from "@raft-stress/checks/replicas";
 import { type IterationResult, type RunSettings, ServiceReader } from "@raft-stress/harness";
-import { type Failure, findingOf, type Job } from "@raft-stress/results";
+import type { Failure, Job } from "@raft-stress/results";
 import { replicaFacts } from "../../../results/replica-facts.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import { Instrumenter, serviceReaderName } from "../loading/instrument.ts";
@@ -81,15 +81,15 @@ export class ComparedRuns {
       checkDeterminism: false,
       observeService: (...given) => this.#reader.observe(...given, followsWrites),
     });
-    return { result, comparison: compareReplicas(this.#reader.replicas, checkedFields ?? []) };
+    const comparison = compareReplicas(this.#reader.replicas, checkedFields ?? [], "typescript");
+    return { result, comparison };
   }
 }
 
 function withFailures(result: IterationResult, { failures }: ReplicaComparison): IterationResult {
-  const failure = withFieldFailures(result.failure, failures) as Failure;
+  const failure = withFieldFailures<Failure>(result.failure, failures)!;
   if (failure === result.failure || result.outcome === "nondeterministic") return result;
   const log =
-    result.log &&
-    [result.log, ...explanationLines(findingOf(failure, "explanation")!), ""].join("\n");
+    result.log && [result.log, ...explanationLines(failure.findings.explanation!), ""].join("\n");
   return { ...result, outcome: "fail", failure, ...(log && { log }) };
 }

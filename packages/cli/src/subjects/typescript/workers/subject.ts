@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import type { IterationResult, RunSettings } from "@raft-stress/harness";
-import type { Job } from "@raft-stress/results";
+import { type Job, withObserved } from "@raft-stress/results";
 import type { RunEvidence } from "@raft-stress/results/facts";
 import type { Scope } from "@raft-stress/timeline";
 import { loadEngine } from "../../../bundles.ts";
@@ -133,7 +133,7 @@ export async function loadSubject(
 function withCode(result: IterationResult): IterationResult {
   const { failure } = result;
   if (failure === undefined) return result;
-  return { ...result, failure: { ...failure, observed: { ...failure.observed, hasCode: true } } };
+  return { ...result, failure: withObserved(failure, { hasCode: true }) };
 }
 
 /** Loads the bundle that records timelines. */

@@ -3,6 +3,7 @@
 
 import { causeOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
+import { failureWith } from "../../../../../results/test/flat-failure.ts";
 import { qualificationsOf } from "../../../../src/results/qualifications/list.ts";
 import {
   withContinuation,
@@ -96,8 +97,10 @@ it("finds the failure of a Node test that has subtests", async () => {
 it("tells long messages apart that differ only in the middle", () => {
   const idWith = (word: string) => {
     const output = `Error: mismatch\n  ${"a ".repeat(300)}\n  ${word}\n  ${"z ".repeat(300)}\nbye`;
-    return withWholeMessage(causeOf("Error: mismatch"), withContinuation(output, "Error: mismatch"))
-      .id;
+    return withWholeMessage(
+      failureWith(causeOf("Error: mismatch")),
+      withContinuation(output, "Error: mismatch"),
+    ).id;
   };
   expect(idWith("lost 1")).toEqual(idWith("lost 22"));
   expect(idWith("lost 1")).not.toEqual(idWith("kept 1"));

@@ -1,5 +1,7 @@
 // The run is made up: it has six switches, of which the even ones are stalls.
+
 import { expect, it } from "vitest";
+import { failureWith } from "../../../../../results/test/flat-failure.ts";
 import { Budget } from "../../../../src/running/budget.ts";
 import { searchFailure } from "../../../../src/subjects/go/shrinking/search-failure.ts";
 import type { RunTrial } from "../../../../src/subjects/go/shrinking/trials.ts";
@@ -22,7 +24,8 @@ async function marksOf(causesOf: CausesOf, { kind = "failed", length = 100 } = {
       hungAfterMs: endsHangsEarly && causes.length > 0 ? 2000 : undefined,
     } as never;
   };
-  const run = { job: { test: "TestA", seed: "1" }, failure: { kind, stalls }, length };
+  const failure = failureWith({ kind, stalls } as never);
+  const run = { job: { test: "TestA", seed: "1" }, failure, length };
   const searched = await searchFailure(
     { runTrial, capacity: 1, knownTrials: new Map(), planOf() {} } as never,
     { run, cause, deadlines: { whole: new Budget(3_600_000) } } as never,

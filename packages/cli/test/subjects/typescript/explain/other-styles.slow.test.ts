@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Failure, findingOf } from "@raft-stress/results";
+import type { Failure } from "@raft-stress/results";
 import { expect, it } from "vitest";
 import { bundle } from "../../../../testing/raft-thread.mjs";
 import { newDirectory } from "../../../support/command.ts";
@@ -108,7 +108,7 @@ it("the first sentences name faults in Rafts of other styles", async () => {
       break;
     }
     expect(failure, name).toBeDefined();
-    const { sentence, facts = [] } = findingOf(failure, "explanation") ?? {
+    const { sentence, facts = [] } = failure?.findings.explanation ?? {
       sentence: "not explained",
     };
     const first = facts.slice(0, 3).map((fact) => `\n  - ${fact}`);

@@ -1,8 +1,8 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { type Failure, findingOf, type ShownEvent as Step } from "@raft-stress/results";
+import type { Failure, ShownEvent as Step } from "@raft-stress/results";
 import { expect, it } from "vitest";
-import { byKind } from "../../../../../results/test/findings.ts";
+import { flat } from "../../../../../results/test/flat-failure.ts";
 import { bundle } from "../../../../testing/raft-thread.mjs";
 import { newDirectory } from "../../../support/command.ts";
 import { fileOf, jobsOf, runAll } from "../../../support/rafts.ts";
@@ -47,7 +47,7 @@ function stepLines({ text, place, caller, isCause }: Step): readonly string[] {
 }
 
 function linesOf(failure: Failure): readonly string[] {
-  const { cause, reason, explanation } = byKind(failure);
+  const { cause, reason, explanation } = flat(failure);
   const { sentence = reason, facts = [], steps = [] } = explanation ?? {};
   return [
     cause,
@@ -85,7 +85,7 @@ it.each([
       code.replaceAll("const { log } = this", "const log = this.log"),
     );
   const placesOf = (failure: Failure | undefined) =>
-    findingOf(failure, "explanation")!.steps.map(({ place }) => basename(place!));
+    failure!.findings.explanation!.steps.map(({ place }) => basename(place!));
   for (const fault of Object.values(misplaced).slice(0, 2))
     expect(placesOf(await failureOf(fault, rename))).toEqual(placesOf(await failureOf(fault)));
 });
@@ -94,7 +94,7 @@ it("keeps the explanation, and says why it has no lines, if recording fails", as
   const fault = Object.values(misplaced)[0]!;
   // Only the instrumented code has the recorder's name in its functions.
   const refusal = 'if (String(() => { return 0; }).includes("__raft")) throw new Error("edited");';
-  const { explanation } = byKind((await failureOf(fault, (code) => `${code}\n${refusal}\n`))!);
+  const { explanation } = flat((await failureOf(fault, (code) => `${code}\n${refusal}\n`))!);
   expect(explanation!.steps.length).toBeGreaterThan(2);
   expect(explanation!.steps.map(({ place }) => place)).toEqual(
     explanation!.steps.map(() => undefined),
@@ -106,7 +106,7 @@ it("shows the line of a vote that is counted before the majority is complete", a
   const raft = await bundle(fileOf("examples/lab-style-buggy/raft.ts"));
   const job = { test: "TestFigure8Unreliable2C", iteration: 0, seed: "ce8ccae489d3257f" };
   const [result] = await runAll(raft, [job], { record: true });
-  const { steps } = findingOf(result!.failure, "explanation")!;
+  const { steps } = result!.failure!.findings.explanation!;
   const cause = steps.find(({ isCause }) => isCause)!;
   expect(cause.event).toBeLessThan(steps.at(-1)!.event);
   expect(cause.place).toMatch(/lab-style-buggy\/raft\.ts:18$/);

@@ -85,8 +85,8 @@ async function failureOf(source: string, archive = true) {
   }
   expect(passesAfterFailure).toBe(true);
   const { outcome, failure, log } = failed[0]!;
-  expect(failure!.atMs).toBeGreaterThanOrEqual(0);
-  expect(failure!.event).toBeGreaterThan(0);
+  expect(failure!.context.atMs).toBeGreaterThanOrEqual(0);
+  expect(failure!.context.event).toBeGreaterThan(0);
   return { outcome, reason: failure!.reason, log: log! };
 }
 

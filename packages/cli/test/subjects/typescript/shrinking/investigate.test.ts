@@ -1,5 +1,6 @@
 import { parseSeed } from "@raft-stress/results";
 import { expect, it } from "vitest";
+import { failureWith } from "../../../../../results/test/flat-failure.ts";
 import type { RunResult } from "../../../../src/results/run-result.ts";
 import { Budget } from "../../../../src/running/budget.ts";
 import type { Executor } from "../../../../src/running/executor.ts";
@@ -29,7 +30,7 @@ function failsWith(needed: readonly number[], copied = 0): Executor {
       realMs: 1,
       events: 1000 + entries.length,
       entries: entries as unknown as NonNullable<RunResult["entries"]>,
-      ...(hasFailed && { failure: { cause: "wrong", reason: "wrong", aspect: "safety" } }),
+      ...(hasFailed && { failure: failureWith({ cause: "wrong", aspect: "safety" }) }),
     };
   };
   return {

@@ -1,8 +1,8 @@
 // A user's test never passes by accident, and its own mistakes are not blamed on the Raft.
 
 import { join } from "node:path";
-import { findingOf } from "@raft-stress/results";
 import { beforeAll, describe, expect, it } from "vitest";
+import { flat } from "../../../../../results/test/flat-failure.ts";
 import { project } from "../../../support/project.ts";
 import { fileOf } from "../../../support/rafts.ts";
 import { imports, runBodies, runFile } from "../../../support/user-tests.ts";
@@ -308,7 +308,7 @@ describe("on the built-in Raft", () => {
     expect([outcome, failure!.id!.location]).toEqual(["fail", "HERE"]);
     expect(failure!.excerpt![0]).toContain(body);
     // This aspect would say that the Raft is at fault.
-    expect(failure!.aspect).not.toBe("progress");
+    expect(flat(failure!).aspect).not.toBe("progress");
   });
 
   const missedGoals = (name: string) => {
@@ -354,8 +354,8 @@ describe("on the built-in Raft", () => {
   });
 
   it("lets shrinking remove steps only for a property that holds from the start", () => {
-    expect(results["an early property"]!.failure!.aspect).toBe("safety");
-    expect(results["a late property"]!.failure!.aspect).toBe("assertion");
+    expect(flat(results["an early property"]!.failure!).aspect).toBe("safety");
+    expect(flat(results["a late property"]!.failure!).aspect).toBe("assertion");
   });
 });
 
@@ -394,7 +394,7 @@ describe("on other Rafts", () => {
     );
     expect(node!.failure!.reason).toMatch(/mistake.* add `node` to the hooks of adapter.raft\(\)/);
     // This one is the Raft's fault, and is explained.
-    expect(findingOf(leader!.failure, "explanation")!.sentence).toMatch(/has started n|no server/i);
+    expect(leader!.failure!.findings.explanation!.sentence).toMatch(/has started n|no server/i);
   });
 
   it("finds a stale read", async () => {
@@ -425,7 +425,7 @@ describe("on other Rafts", () => {
       raft: fileOf("examples/lab-style/raft.ts"),
     });
     expect(thrown).toMatchObject({ outcome: "crash", failure: { id: { check: "thrown" } } });
-    expect(thrown!.failure!.place).toMatch(/lab-style.raft\.ts:\d+/);
+    expect(flat(thrown!.failure!).place).toMatch(/lab-style.raft\.ts:\d+/);
     expect([written!.failure, written!.goals![0]!.isReached]).toEqual([undefined, true]);
   });
 

@@ -1,7 +1,7 @@
 // For each category of failure, chooses the records that explain it.
 
 import type { ToldStory } from "@raft-stress/checks/operations";
-import { findingOf } from "@raft-stress/results";
+import { symptomOf } from "@raft-stress/results";
 import { appliesOf } from "@raft-stress/timeline";
 import { type ExecutionRecord, isPanicOfTestedCode } from "../../../recorder/records.ts";
 import { ownFrames } from "../../../verdict/frames.ts";
@@ -59,7 +59,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       const waits = missedHeartbeat(run, traced.shown?.map(({ record }) => record) ?? []);
       if (waits.shown) return mergeClues(waits, traced, pending);
       const stuck = stuckGoroutines(evidence, { hasPendingRequest: !!pending.told, isStall: true });
-      const isKnown = findingOf(evidence.failure, "explanation") || pending.told;
+      const isKnown = evidence.failure.findings.explanation || pending.told;
       const stall = category.kind === "noProgress" && !isKnown && stallFromRecords(evidence);
       // An applier that waits for entries is a result of the stall, not its cause.
       if (stall && stuck.isIdle) return stall;
@@ -157,8 +157,8 @@ const withoutRows = ({ story }: ToldStory): ToldStory => ({
 });
 
 function violationClues(evidence: RunEvidence): Clues {
-  const { symptom, server: failed } = evidence.failure;
-  const me = symptom?.server ?? failed;
+  const symptom = symptomOf(evidence.failure);
+  const me = symptom?.server ?? evidence.failure.context.server;
   switch (symptom?.kind) {
     case "writeAhead": {
       const unsaved = unsavedState(evidence, me, ["currentTerm", "votedFor", "log"]);
@@ -187,7 +187,7 @@ function commandClues(
 ): Clues {
   const { run, failure } = evidence;
   const server = labelOf(evidence, me);
-  if (findingOf(failure, "explanation") || server === undefined) return traceClues(evidence);
+  if (failure.findings.explanation || server === undefined) return traceClues(evidence);
   const indexIn = kind === "wrongSnapshot" ? snapshotIndexOf : indexOf;
   const applied = run
     .ofServer(server)

@@ -1,6 +1,6 @@
 // Classifies a failure by the test's message. No other part of the explainer parses that message.
 
-import type { RunFailure } from "@raft-stress/results";
+import { isHang, isViolation, type RunFailure, symptomOf } from "@raft-stress/results";
 import { differenceText, type WrongValue, wrongValueIn } from "../../../verdict/wrong-value.ts";
 
 export type FailureCategory =
@@ -42,10 +42,12 @@ const testerMessages: readonly (readonly [RegExp, FailureCategory["kind"]])[] = 
 /**
  * `output` is everything the run printed. It is needed because a wrong value spans several lines.
  */
-export function categorize({ kind, reason, symptom }: RunFailure, output = ""): FailureCategory {
+export function categorize(failure: RunFailure, output = ""): FailureCategory {
+  const [{ kind, reason }, symptom] = [failure, symptomOf(failure)];
   if (symptom?.kind === "eventStorm") return { kind: "noProgress" };
-  if (kind === "violation" || kind === "race") return { kind };
-  if (kind === "timeout" || kind === "deadlock") return { kind: "noAnswer" };
+  if (isViolation(failure)) return { kind: "violation" };
+  if (kind === "race") return { kind };
+  if (isHang(failure)) return { kind: "noAnswer" };
   if (/expected no leader/.test(reason)) return { kind: "noProgress", symptom: "noStepDown" };
   for (const [pattern, kind] of testerMessages) {
     const { 0: match, groups } = pattern.exec(reason) ?? {};

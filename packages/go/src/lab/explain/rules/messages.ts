@@ -1,7 +1,17 @@
 // Explains a failure by the trace of Raft's messages, as the harness does for its own runs.
 
 import { explain } from "@raft-stress/checks/explain";
-import { type RunFailure, type TimedVerdict, withFindings } from "@raft-stress/results";
+import {
+  failureAt,
+  hangOf,
+  invariantOf,
+  type RunFailure,
+  symptomOf,
+  type ThrownError,
+  type TimedVerdict,
+  type ViolatedInvariant,
+  withFindings,
+} from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import { categorize } from "./categories.ts";
 import { fromInstance } from "./instance-identity.ts";
@@ -30,19 +40,22 @@ export function explainMessages(
   }
   const { kind } = category;
   // The trace ends when the test fails, which may be long before it hangs.
-  const endMs = failure.hang?.explained.untilMs ?? 1000 * result.seconds;
+  const endMs = hangOf(failure)?.explained.untilMs ?? 1000 * result.seconds;
   const hangs = outcome === "timeout" && last.atMs > endMs - 1000;
   const hasNoProgress = kind === "noProgress" || (hangs && failure.kind !== "deadlock");
   const excess = kind === "tooManyBytes" || kind === "tooManyIdleRpcs" ? { kind } : undefined;
   const symptom = "symptom" in category ? { kind: category.symptom! } : excess;
   const economy = excess || kind === "tooManyRpcs" ? "economy" : undefined;
-  const aspect: RunFailure["aspect"] = hasNoProgress ? "progress" : economy;
+  const aspect = hasNoProgress ? "progress" : economy;
   if (kind !== "violation" && (aspect === undefined || !isComplete)) return result;
-  const classification = { ...(aspect && { aspect }), ...(symptom && { symptom }) } as const;
-  const { event, atMs } = last;
-  const explanation = explain({ event, atMs, ...failure, ...classification }, entries);
-  if (explanation === undefined) return result;
-  return { ...result, failure: withFindings(failure, { kind: "explanation", ...explanation }) };
+  // The tester's message is explained like the same error in the TypeScript simulator.
+  const { cause, reason, context } = failure;
+  const own = invariantOf(failure) ?? ({ kind: "error", cause, reason } as const);
+  const thrown = failureAt<ViolatedInvariant | ThrownError>(
+    { ...own, aspect: aspect ?? "safety", symptom: symptom ?? symptomOf(failure) },
+    { ...context, event: context.event ?? last.event, atMs: context.atMs ?? last.atMs },
+  );
+  return { ...result, failure: withFindings(failure, { explanation: explain(thrown, entries) }) };
 }
 
 type Delivery = TraceEntry & { readonly detail: { readonly kind: "apply" } };
@@ -71,6 +84,6 @@ function deliveryAfterKill(
   const steps = changes.map((entry) => stepOf(entry, server, entry.text));
   steps.push(stepOf(delivery, server, `the killed instance of S${server} delivered ${message}`));
   // The diagnosis of the tester's race has already changed the identity.
-  const named = failure.knownBug ? failure : fromInstance("killed", failure);
-  return withFindings(named, { kind: "explanation", sentence: failure.reason, facts: [], steps });
+  const named = failure.findings.knownBug ? failure : fromInstance("killed", failure);
+  return withFindings(named, { explanation: { sentence: failure.reason, facts: [], steps } });
 }

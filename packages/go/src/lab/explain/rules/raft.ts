@@ -1,5 +1,5 @@
 // Finds the records, and so the lines, of the events that the checks have chosen from the trace.
-import { explainingSteps, type ShownEvent, type Symptom } from "@raft-stress/results";
+import { explainingSteps, type ShownEvent, type Symptom, symptomOf } from "@raft-stress/results";
 import type { LayoutPart } from "@raft-stress/timeline";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { ServerLabel } from "../../../verdict/frames.ts";
@@ -55,7 +55,7 @@ export function labelOf(
  */
 export function traceClues(evidence: RunEvidence, isUnsaved = false): Clues {
   const { run, failure, layout } = evidence;
-  const { symptom } = failure;
+  const symptom = symptomOf(failure);
   const all = explainingSteps(evidence.failure);
   // Of several similar steps, only the last is kept.
   const kindOf = ({ text }: ShownEvent) => (symptom ? text : text.replace(/^S\d+/, ""));

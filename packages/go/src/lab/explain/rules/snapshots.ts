@@ -1,5 +1,4 @@
 // Detects bugs in how a server creates, persists and restores its snapshots.
-import { findingOf } from "@raft-stress/results";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { isInRaftPackage, isSameServer, type RecordedRun } from "../run/recorded-run.ts";
 import { absence } from "../run/tally.ts";
@@ -46,7 +45,7 @@ export function unreadSnapshot(run: RecordedRun): Clues {
  * already cover all of them. The trace does not show snapshots that a server creates itself.
  */
 export function hasNothingToApply(evidence: RunEvidence): boolean {
-  const { server, part } = findingOf(evidence.failure, "explanation")?.stalled ?? {};
+  const { server, part } = evidence.failure.findings.explanation?.stalled ?? {};
   const last = evidence.run.last(labelOf(evidence, server) ?? null, "boot", "apply");
   return part === "lastApplied" && last?.kind === "boot" && !!lengthOf(last.persister?.snapshot);
 }

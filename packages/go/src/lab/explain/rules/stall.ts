@@ -1,5 +1,5 @@
 // Finds where a cluster stalls, or sends too many requests.
-import { findingOf } from "@raft-stress/results";
+import { symptomOf } from "@raft-stress/results";
 import { addTo } from "@raft-stress/system/groups";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { lineOf } from "../../../verdict/frames.ts";
@@ -25,7 +25,7 @@ import { labelOf } from "./raft.ts";
  */
 export function stalledField(evidence: RunEvidence): Clues {
   const { run, failure, layout } = evidence;
-  const { server, part, peer } = findingOf(failure, "explanation")?.stalled ?? {};
+  const { server, part, peer } = failure.findings.explanation?.stalled ?? {};
   const last = run.ofServer(labelOf(evidence, server) ?? null).at(-1);
   if (part === undefined || !last?.server) return {};
   const writes = sinceBoot(run, last)
@@ -88,7 +88,7 @@ export function busiestSender(run: RecordedRun): Clues {
 export function stallFromRecords({ run, failure }: RunEvidence): Clues | undefined {
   // If a storm of service requests ended the run, Raft itself may be working correctly.
   const last = run.rpcOf(run.all("answer").at(-1));
-  if (failure.symptom?.kind === "eventStorm" && last?.answer && !isRaftCall(last.call))
+  if (symptomOf(failure)?.kind === "eventStorm" && last?.answer && !isRaftCall(last.call))
     return mergeClues(
       show(last.call),
       showDeciding(run.conditionBefore(last.answer)),

@@ -1,6 +1,6 @@
 // Finds server goroutines that have been blocked for a long time, and the goroutines they wait for.
 
-import { findingOf, type ShownEvent } from "@raft-stress/results";
+import type { ShownEvent } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
 import { type GoFrame, ownFrames } from "../../../verdict/frames.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
@@ -44,7 +44,7 @@ export function stuckGoroutines(
     if (server === undefined || server.isKilled) return isLab && isCalledByTest(each);
     if (isBlockedApplier(each)) return true;
     // Many loops just wait for work, so prefer the evidence from the messages.
-    if (isIdle(each) && (hasPendingRequest || findingOf(failure, "explanation")?.steps.length))
+    if (isIdle(each) && (hasPendingRequest || failure.findings.explanation?.steps.length))
       return false;
     if (frames.some(isDispatch)) return waitedMs >= longHandlerWaitMs;
     return looksUnusual(each, frameOf(each)!);

@@ -1,6 +1,5 @@
 // Finds where a server that voted twice in one term had lost its first vote.
 
-import { violationSteps } from "@raft-stress/results";
 import { type AssignmentRecord, sinceBoot, writesTo } from "../run/writes.ts";
 import type { Clues, RunEvidence } from "./clues.ts";
 import { labelOf } from "./raft.ts";
@@ -8,8 +7,9 @@ import { labelOf } from "./raft.ts";
 /** Marks the first assignment that replaced a vote within its term. A restart is no assignment. */
 export function lostVote(evidence: RunEvidence): Clues {
   const { run, failure, layout } = evidence;
+  if (failure.kind !== "invariant") return {};
   const { term, votes = [] } = failure.symptom ?? {};
-  const voter = labelOf(evidence, violationSteps(failure).at(-1)?.server);
+  const voter = labelOf(evidence, failure.evidence.at(-1)?.server);
   if (voter === undefined) return {};
   const last = run.ofServer(voter).at(-1);
   const records = last ? sinceBoot(run, last) : [];
@@ -19,7 +19,7 @@ export function lostVote(evidence: RunEvidence): Clues {
   if (entered === undefined) return {};
   const left = termWrites.find((it) => it.position > entered.position && it.value !== term);
   // A server may record its vote just before it assigns the term, even in another goroutine.
-  const votedAt = violationSteps(failure)[0]?.event ?? 0;
+  const votedAt = failure.evidence[0]?.event ?? 0;
   const recorded = allVoteWrites.findLast((it) => it.event <= votedAt);
   const startEvent = Math.min(entered.event, recorded?.event ?? Infinity);
   const voteWrites = allVoteWrites.filter(
