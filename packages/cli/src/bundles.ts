@@ -1,8 +1,8 @@
-import { builtFile } from "./installation.ts";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { CachedScript } from "./code-cache.ts";
+import { builtFile } from "./installation.ts";
 
 /**
  * The bundles that are loaded with a V8 code cache (see scripts/bundle.mjs). They halve the time of

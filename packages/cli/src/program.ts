@@ -1,8 +1,9 @@
 // The program: parses the command line and loads the command that it names.
-import { ownVersion } from "./installation.ts";
+
 import { Command, Option } from "commander";
 import { commandModules } from "./commands/modules.ts";
 import { type CommandSpec, commands, nameOf } from "./commands/table.ts";
+import { ownVersion } from "./installation.ts";
 import { translateGoTestFlags } from "./options/go-test-flags.ts";
 import { longHelp, shortHelp } from "./options/help.ts";
 import { type CommandKind, judging, scopes } from "./options/scopes.ts";

@@ -1,6 +1,7 @@
 // The first module of a process. It has a small bundle of its own, which loads the others.
-import { loadBundle } from "./bundles.ts";
+
 import type { Script } from "node:vm";
+import { loadBundle } from "./bundles.ts";
 
 /** The exports of the command's bundle; see main-modules.ts. */
 export type MainModules = Readonly<

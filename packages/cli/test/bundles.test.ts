@@ -1,6 +1,7 @@
 import { execa } from "execa";
 import { expect, it } from "vitest";
-import { type Engine, loadBundle, loadEngine, scriptOf } from "../dist/bundles.js";
+import { loadBundle, scriptOf } from "../src/bundles.ts";
+import { type Engine, loadEngine } from "../src/subjects/typescript/workers/engine.ts";
 import { newDirectory } from "./support/command.ts";
 
 const bundles = new URL("../dist/bundles.js", import.meta.url).href;

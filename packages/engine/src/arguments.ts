@@ -1,10 +1,10 @@
 // Arguments, environment and sources of the go tool and of test binaries. Imports no other module
 // of this package, so that it loads quickly.
-import { alternativesOf } from "@raft-stress/results/variation";
-import type { TestOrder } from "@raft-stress/results/variation";
-import { withoutFlag } from "@raft-stress/results/variation";
+
 import { type Dirent, readdirSync, readFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
+import type { TestOrder } from "@raft-stress/results/variation";
+import { alternativesOf, withoutFlag } from "@raft-stress/results/variation";
 import { entriesIn, isFile } from "@raft-stress/system/files";
 import { groupBy } from "@raft-stress/system/groups";
 import { findUp } from "@raft-stress/system/paths";

@@ -1,7 +1,7 @@
-import type { SimulationIdentity } from "@raft-stress/results";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { SimulationIdentity } from "@raft-stress/results";
 import { hashOf } from "./build/cache.ts";
 import { commonChanges } from "./build/changes.ts";
 import { choiceChanges } from "./build/choices.ts";

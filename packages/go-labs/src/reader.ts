@@ -27,7 +27,13 @@ import {
   raftLayoutOf,
 } from "@raft-stress/go/raft";
 import { describePlan, labLanguage, scenarioOf } from "@raft-stress/plans";
-import type { Verdict } from "@raft-stress/results";
+import {
+  isHang,
+  type RunFailure,
+  type Verdict,
+  withDescription,
+  withNotes,
+} from "@raft-stress/results";
 import { operationsInNotes } from "./explain/operations/feed.ts";
 import type { LabFindings } from "./findings.ts";
 import { gapsInHooks } from "./gaps.ts";
@@ -62,7 +68,9 @@ function checkPlan(evidence: LabEvidence): Verdict | undefined {
   if (found === undefined) return undefined;
   const general = judge(endCheckers, evidence);
   if (general.failure?.kind !== "failed") return general;
-  return { ...general, failure: { ...general.failure, ...found, id: { message: found.cause } } };
+  const { cause, reason, symptom } = found;
+  const id = { message: cause };
+  return { ...general, failure: { ...general.failure, id, cause, reason, symptom } };
 }
 
 /**
@@ -76,7 +84,7 @@ function withLateViolation(verdict: Verdict, evidence: LabEvidence): Verdict {
   if (verdict.outcome === "pass") return checkViolation(evidence) ?? verdict;
   if (!violation || !failure || categorize(failure).kind === "outOfOrder") return verdict;
   const note = `${violation.property} is violated, too: ${violation.sentence}`;
-  return { ...verdict, failure: { ...failure, notes: [...(failure.notes ?? []), note] } };
+  return { ...verdict, failure: withNotes(failure, [note]) };
 }
 
 /** These reports name objects by their addresses, which depend on what logging has allocated. */
@@ -156,13 +164,11 @@ export function labReader(request: ReadRequest, known: LabFacts): RunReader<LabF
       nameReplicas(machines, groups.length > 1);
       const { verdict, replicas } = compareNoted(ofRaft, machines, request.replicas);
       const hasTimeline = reports.events > 0 && run.stopped === undefined;
-      const hang = verdict.failure && progress.hangOf(verdict.failure, run.virtualMs ?? 0);
-      const failure = hasTimeline &&
-        verdict.failure && {
-          ...verdict.failure,
-          observed: { hasCode: true },
-          ...(hang && { hang }),
-        };
+      const found: RunFailure | undefined = isHang(verdict.failure)
+        ? { ...verdict.failure, hang: progress.hangOf(verdict.failure, run.virtualMs ?? 0) }
+        : verdict.failure;
+      const failure =
+        hasTimeline && found && withDescription(found, { observed: { hasCode: true } });
       const layout = nodeLayout && raftLayoutOf(nodeLayout);
       const recorded = timeline?.finish(
         run,

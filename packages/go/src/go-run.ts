@@ -1,9 +1,9 @@
 // The options, jobs and results of GoRunner. They extend the engine's with fields for the test
 // kinds.
 
-import type { CodeBlock } from "@raft-stress/results";
 import type { BusyLoop } from "@raft-stress/engine/native/busy-loops";
 import type { EngineJob, EngineOptions, EngineRun } from "@raft-stress/engine/run/runner";
+import type { CodeBlock } from "@raft-stress/results";
 import type { Scope } from "@raft-stress/timeline";
 import type { CompiledTests } from "./compile.ts";
 import type { AssertionMode } from "./kind/assertions.ts";

@@ -1,8 +1,7 @@
-import type { OptionalMethod } from "@raft-stress/results";
-import type { ClockKind } from "@raft-stress/results";
 import type { MakeRaft } from "@raft-stress/raft/api";
-import { SimCluster } from "./cluster/cluster.ts";
+import type { ClockKind, OptionalMethod } from "@raft-stress/results";
 import { optionalMethods } from "@raft-stress/results";
+import { SimCluster } from "./cluster/cluster.ts";
 import { recover } from "./cluster/recovery.ts";
 import { checkFirstState, ShapeError } from "./cluster/shape.ts";
 import { isUsable } from "./scenarios/lab/lab-test.ts";

@@ -1,5 +1,5 @@
-import type { BasicRunSettings } from "@raft-stress/results";
 import type { RecordRun } from "@raft-stress/checks/explain";
+import type { BasicRunSettings } from "@raft-stress/results";
 import type { Service } from "./cluster/service.ts";
 import type { BeforeEvent } from "./sim/run-observer.ts";
 import type { Simulation } from "./sim/simulation.ts";

@@ -1,4 +1,3 @@
-import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -19,6 +18,7 @@ import { counterOf } from "../results/accepted/lookup.ts";
 import { testNameOf, whyUnacceptable } from "../results/accepted/matching.ts";
 import { readResults } from "../results/runs-record.ts";
 import { rowsOf, type TestTally } from "../results/tally.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { entriesOfDeletedTests } from "../subjects/go/modules.ts";
 import { goPlugins } from "../subjects/go-kinds/plugins.ts";
 import { knownBugsWith } from "../subjects/go-servers/known-bugs.ts";

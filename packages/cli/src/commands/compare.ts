@@ -1,4 +1,3 @@
-import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pluralise } from "@raft-stress/results";
@@ -13,6 +12,7 @@ import {
   measure,
   type TestRuns,
 } from "../sessions/measure.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";

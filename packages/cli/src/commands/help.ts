@@ -1,10 +1,10 @@
-import { createPaints } from "../reports/paints.ts";
 import { readFileSync } from "node:fs";
 import { subjectNames } from "../options/applicable.ts";
 import { nearestNames } from "../options/nearest.ts";
 import { scopes } from "../options/scopes.ts";
 import { defaultText } from "../options/spec.ts";
 import { flagsOf, optionNames, optionTable } from "../options/table.ts";
+import { createPaints } from "../reports/paints.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { describeLink, findPage, manualPages } from "../terminal/manual.ts";
 import { sectionOf } from "../terminal/manual-topics.ts";

@@ -1,8 +1,7 @@
-import { createPaints } from "../reports/paints.ts";
-import type { Paints } from "../reports/paints.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync } from "node:fs";
 import { pluralise } from "@raft-stress/results";
+import type { Paints } from "../reports/paints.ts";
+import { createPaints } from "../reports/paints.ts";
 import { changeLine } from "../results/history/changes.ts";
 import { readHistory } from "../results/history/file.ts";
 import {
@@ -14,6 +13,7 @@ import {
 } from "../results/history/rates.ts";
 import { returnLine } from "../results/history/returns.ts";
 import { formatRate } from "../results/statistics.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { alignColumns, shortCommit, textWidth, wrap } from "../terminal/text.ts";

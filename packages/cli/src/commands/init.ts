@@ -1,13 +1,12 @@
-import { configName } from "../settings/config-location.ts";
-import { nearestConfig } from "../settings/config-location.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { builtFile } from "../installation.ts";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative } from "node:path";
 import { isDirectory } from "@raft-stress/system/files";
 import { isBelow, withSlashes } from "@raft-stress/system/paths";
+import { builtFile } from "../installation.ts";
 import { testCommandFor } from "../options/invocation.ts";
 import type { OptionName, Options } from "../options/table.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
+import { configName, nearestConfig } from "../settings/config-location.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { writeContainer } from "./init-container.ts";

@@ -1,21 +1,21 @@
-import type { SessionRequest } from "../running/request.ts";
-import { openRequest } from "../running/open-session.ts";
-import { frontendFor } from "../reporter/frontend.ts";
-import { createPaints } from "../reports/paints.ts";
-import type { Paints } from "../reports/paints.ts";
-import { writeResultFile } from "../terminal/unwritten-files.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { findLog, parseTrace, type TraceLine } from "@raft-stress/results/stored";
 import type { PinnedLine, ServerChoice } from "@raft-stress/timeline";
 import type { Question } from "../debugging/question.ts";
 import { checkReportFiles } from "../options/report-names.ts";
+import { frontendFor } from "../reporter/frontend.ts";
+import type { Paints } from "../reports/paints.ts";
+import { createPaints } from "../reports/paints.ts";
+import { openRequest } from "../running/open-session.ts";
+import type { SessionRequest } from "../running/request.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput, sanitise } from "../terminal/output.ts";
 import { showInPager } from "../terminal/pager.ts";
 import { readText } from "../terminal/text-file.ts";
+import { writeResultFile } from "../terminal/unwritten-files.ts";
 
 type GivenFlags = Partial<Readonly<Record<keyof Question | "commit", string>>>;
 

@@ -1,5 +1,5 @@
 // Reads the options of a command from all sources, and adds the code to test if none names it.
-import type { ChosenOptions } from "../settings/chosen.ts";
+
 import { existsSync } from "node:fs";
 import {
   commandLineSource,
@@ -15,6 +15,7 @@ import { impliedGo } from "../options/go-paths.ts";
 import { setNamedBuiltIns } from "../options/invocation.ts";
 import type { CommandKind } from "../options/scopes.ts";
 import { builtIn } from "../options/table.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import type { Candidate } from "../subjects/candidate.ts";
 import {
   type CommandLine,

@@ -1,24 +1,27 @@
-import { runRequest } from "../reporter/wiring.ts";
-import { forCommand } from "../options/applicable.ts";
-import { openRequest } from "../running/open-session.ts";
-import { frontendFor } from "../reporter/frontend.ts";
-import { codeOf } from "../subjects/choose.ts";
-import { withOverrides } from "../options/of-log.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import type { Notice } from "../settings/chosen.ts";
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseSeed } from "@raft-stress/results";
 import { isBelow } from "@raft-stress/system/paths";
-import { forSubject, noEffect } from "../options/applicable.ts";
+import { forCommand, forSubject, noEffect } from "../options/applicable.ts";
 import type { DebugOptions } from "../options/break-at.ts";
 import { notDebuggable } from "../options/break-at.ts";
+import { withOverrides } from "../options/of-log.ts";
 import { scopes } from "../options/scopes.ts";
+import { frontendFor } from "../reporter/frontend.ts";
+import { runRequest } from "../reporter/wiring.ts";
+import { openRequest } from "../running/open-session.ts";
 import type { SessionRequest } from "../running/request.ts";
 import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
 import { compareWithLog, hasOtherCode } from "../sessions/replay/comparison.ts";
-import { logRequest, oneRun, readHeader, resultsOfLogs, usage } from "../sessions/replay/log-request.ts";
-import { subjectFor } from "../subjects/choose.ts";
+import {
+  logRequest,
+  oneRun,
+  readHeader,
+  resultsOfLogs,
+  usage,
+} from "../sessions/replay/log-request.ts";
+import type { ChosenOptions, Notice } from "../settings/chosen.ts";
+import { codeOf, subjectFor } from "../subjects/choose.ts";
 import { checkoutOf } from "../terminal/checkout.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";

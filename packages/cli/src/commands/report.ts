@@ -1,9 +1,9 @@
-import type { ChosenOptions } from "../settings/chosen.ts";
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { laterCommandMs, newestPage, pageName } from "../reports/earlier-pages.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 

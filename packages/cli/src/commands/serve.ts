@@ -1,8 +1,6 @@
-import { runRequest } from "../reporter/wiring.ts";
-import { subjectTypeOf } from "../subjects/choose.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
 import { randomUUID } from "node:crypto";
 import { shellWord } from "../options/shell.ts";
+import { runRequest } from "../reporter/wiring.ts";
 import type { BatchResults } from "../running/executor.ts";
 import { goalOf } from "../running/goal.ts";
 import type { OpenRequest, Session } from "../running/request.ts";
@@ -20,7 +18,8 @@ import { ownBuild, type RemoteCommand, unpack } from "../sessions/remote/protoco
 import { type Receiver, RemoteExecutor } from "../sessions/remote/remote-executor.ts";
 import { ResultReceiver } from "../sessions/remote/result-receiver.ts";
 import { simulationsOf, toServedSubject, workerArguments } from "../sessions/remote/subject.ts";
-import { openSuite, subjectFor } from "../subjects/choose.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
+import { openSuite, subjectFor, subjectTypeOf } from "../subjects/choose.ts";
 import { coverageError, openBuiltIn } from "../subjects/typescript/built-in-suite.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 

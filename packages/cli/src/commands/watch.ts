@@ -1,8 +1,8 @@
-import { runRequest } from "../reporter/wiring.ts";
 import { existsSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { aborted } from "node:util";
+import { runRequest } from "../reporter/wiring.ts";
 import { forgetReports, reportEarlyEnd } from "../reports/early-end.ts";
 import { fileList } from "../results/tested-files.ts";
 import type { FinishedSession, SessionRequest } from "../running/request.ts";

@@ -1,5 +1,3 @@
-import { subjectTypeOf } from "../subjects/choose.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Worker } from "bullmq";
@@ -26,7 +24,8 @@ import {
   workersKey,
 } from "../sessions/remote/protocol.ts";
 import { builtInUnits } from "../sessions/remote/unit-runner.ts";
-import { subjectFor } from "../subjects/choose.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
+import { subjectFor, subjectTypeOf } from "../subjects/choose.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { watchForInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, sanitise } from "../terminal/output.ts";

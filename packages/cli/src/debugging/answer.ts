@@ -1,6 +1,5 @@
 // Answers the questions of `raft-stress logs` from a timeline.
 
-import type { Paints } from "../reports/paints.ts";
 import { jsonLine } from "@raft-stress/results";
 import {
   bareKey,
@@ -15,6 +14,7 @@ import {
   stateAt,
   type Timeline,
 } from "@raft-stress/timeline";
+import type { Paints } from "../reports/paints.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { entryJson, entryLines } from "./entry-lines.ts";
 import { fold, omittedVisits } from "./folding.ts";

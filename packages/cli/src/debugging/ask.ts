@@ -1,15 +1,14 @@
 // Answers a question about a log from replays of its run, or else from what the log has stored.
 
-import type { SessionRequest } from "../running/request.ts";
-import type { OpenRequest } from "../running/request.ts";
-import type { Notifier } from "../running/frontend.ts";
-import { subjectTypeOf } from "../subjects/choose.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
 import { revealed } from "@raft-stress/results/secrets";
 import type { TraceLine } from "@raft-stress/results/stored";
 import { allOperations, type Scope, sourceLines, type Timeline } from "@raft-stress/timeline";
+import type { Notifier } from "../running/frontend.ts";
+import type { OpenRequest, SessionRequest } from "../running/request.ts";
 import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
 import { logRequest, readHeader } from "../sessions/replay/log-request.ts";
+import type { ChosenOptions } from "../settings/chosen.ts";
+import { subjectTypeOf } from "../subjects/choose.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { answer, caveats, type Format, otherRunCaveat } from "./answer.ts";
 import { codeAnswer, codeTimeline, maxShortRun } from "./code-question.ts";

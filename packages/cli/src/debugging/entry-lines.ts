@@ -1,5 +1,5 @@
 // Formats the entries of a timeline, one on each line.
-import type { Paints } from "../reports/paints.ts";
+
 import {
   formatPath,
   nameOf,
@@ -10,6 +10,7 @@ import {
   type TimelineEntry,
   textOf,
 } from "@raft-stress/timeline";
+import type { Paints } from "../reports/paints.ts";
 
 const maxTextLength = 200;
 

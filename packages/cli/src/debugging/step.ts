@@ -1,6 +1,6 @@
-import { createPaints } from "../reports/paints.ts";
 import { createInterface } from "node:readline/promises";
 import { explainingSteps } from "@raft-stress/results";
+import { createPaints } from "../reports/paints.ts";
 import type { SteppedRun } from "../running/subject.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import type { Output } from "../terminal/output.ts";

@@ -1,5 +1,5 @@
-import { builtFile } from "../installation.ts";
 import { readFileSync } from "node:fs";
+import { builtFile } from "../installation.ts";
 import type { TestInfo } from "./select.ts";
 
 /**

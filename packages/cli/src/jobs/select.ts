@@ -1,7 +1,5 @@
-import type { ClusterSizes } from "@raft-stress/results";
-import type { OptionalMethod } from "@raft-stress/results";
 import { runInNewContext } from "node:vm";
-import type { CoverageCounter } from "@raft-stress/results";
+import type { ClusterSizes, CoverageCounter, OptionalMethod } from "@raft-stress/results";
 import { nearestNames } from "../options/nearest.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 

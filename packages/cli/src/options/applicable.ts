@@ -1,7 +1,6 @@
 // Removes the options that do not apply, so that no output claims them, and says why.
 
-import type { ChosenOptions } from "../settings/chosen.ts";
-import type { Notice } from "../settings/chosen.ts";
+import type { ChosenOptions, Notice } from "../settings/chosen.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import {
   type CommandKind,

@@ -1,9 +1,8 @@
-import { nearestConfig } from "../settings/config-location.ts";
-import { configName } from "../settings/config-location.ts";
 import { existsSync, statSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { entriesIn } from "@raft-stress/system/files";
+import { configName, nearestConfig } from "../settings/config-location.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { checkCodeEncoding, parseJson, readText } from "../terminal/text-file.ts";
 import type { OptionSource, RawOptions } from "./complete.ts";

@@ -1,8 +1,9 @@
 // The options for Go tests, which are a part of the table in table.ts.
-import { parseSlowLines } from "@raft-stress/results/variation";
+
 import { parseKinds, parseTimeOfDay, scheduleKinds } from "@raft-stress/engine/run/variation";
 import { stateNames } from "@raft-stress/go/names";
 import { isNameList, paperNames } from "@raft-stress/go-labs/names";
+import { parseSlowLines } from "@raft-stress/results/variation";
 import { parseDuration } from "./durations.ts";
 import { choice, option, text, toggle, wholeNumber } from "./spec.ts";
 

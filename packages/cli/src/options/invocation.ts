@@ -1,17 +1,13 @@
-import { subjectTypeOf } from "../subjects/choose.ts";
-import type { RepeatCommand } from "../running/frontend.ts";
-import type { CommandLine } from "../running/frontend.ts";
-import { differingOptions } from "./scopes.ts";
-import { namesWithRole } from "./scopes.ts";
-import { scopes } from "./scopes.ts";
-import { packageRoot } from "../installation.ts";
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Job } from "@raft-stress/results";
 import { pathsOnPath, withSlashes } from "@raft-stress/system/paths";
+import { packageRoot } from "../installation.ts";
+import type { CommandLine, RepeatCommand } from "../running/frontend.ts";
+import { subjectTypeOf } from "../subjects/choose.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
-import { pickOptions, settingsOf } from "./scopes.ts";
+import { differingOptions, namesWithRole, pickOptions, scopes, settingsOf } from "./scopes.ts";
 import { shellWord, userShell } from "./shell.ts";
 import type { OptionSpec } from "./spec.ts";
 import { builtIn, flagOf, longName, type OptionName, type Options, optionTable } from "./table.ts";
@@ -113,7 +109,9 @@ export function setNamedBuiltIns(names: typeof namedBuiltIns): void {
 }
 
 function builtInArguments(options: Partial<Options>): string {
-  const names = subjectTypeOf(options).usesProcesses ? [] : namedBuiltIns.filter((name) => !options[name]);
+  const names = subjectTypeOf(options).usesProcesses
+    ? []
+    : namedBuiltIns.filter((name) => !options[name]);
   return names.map((name) => ` ${flagOf(name)} ${builtIn}`).join("");
 }
 

@@ -1,16 +1,13 @@
 // Combines the settings of a log with the options of the command that repeats its run.
 
-import type { Options } from "./table.ts";
 import type { ChosenOptions } from "../settings/chosen.ts";
-import { pickOptions } from "./scopes.ts";
-import { subjectKind } from "./scopes.ts";
-import { settingsOf } from "./scopes.ts";
-import type { OptionName } from "./table.ts";
-import { forSubject } from "./applicable.ts";
 import { subjectTypeOf } from "../subjects/choose.ts";
-import { setNamedBuiltIns } from "./invocation.ts";
-import { namesCode } from "./table.ts";
 import { nearbyCode } from "../subjects/user-code.ts";
+import { forSubject } from "./applicable.ts";
+import { setNamedBuiltIns } from "./invocation.ts";
+import { pickOptions, settingsOf, subjectKind } from "./scopes.ts";
+import type { OptionName, Options } from "./table.ts";
+import { namesCode } from "./table.ts";
 
 /**
  * The rule of every replay: the command line overrides what is `recorded`, which overrides the

@@ -1,7 +1,7 @@
 import type { BasicRunSettings } from "@raft-stress/results";
-import type { SubjectType } from "../settings/subject-type.ts";
-import type { Settings } from "../settings/settings.ts";
 import type { TraceLevel } from "@raft-stress/timeline/trace";
+import type { Settings } from "../settings/settings.ts";
+import type { SubjectType } from "../settings/subject-type.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 
 const levels: readonly TraceLevel[] = ["none", "debug", "trace"];

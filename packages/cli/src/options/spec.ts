@@ -1,7 +1,8 @@
 // The definition of an option, and the types of option values.
-import type { RateClaim } from "../settings/settings.ts";
+
 import { constants } from "node:os";
 import bytes from "bytes";
+import type { RateClaim } from "../settings/settings.ts";
 import { formatDuration, parseDuration } from "./durations.ts";
 
 /** `D` is the type of the default: undefined for an option without one. */

@@ -1,8 +1,8 @@
-import type { Settings } from "../settings/settings.ts";
-import type { TypeScriptSettings } from "../subjects/typescript/subject-type.ts";
-import type { GoSettings } from "../subjects/go/subject-type.ts";
-import type { ExecSettings } from "../subjects/exec/subject-type.ts";
 import { parseSeed } from "@raft-stress/results";
+import type { Settings } from "../settings/settings.ts";
+import type { ExecSettings } from "../subjects/exec/subject-type.ts";
+import type { GoSettings } from "../subjects/go/subject-type.ts";
+import type { TypeScriptSettings } from "../subjects/typescript/subject-type.ts";
 import { goOptions } from "./go-options.ts";
 import { invariantsHint, parseInvariants } from "./invariant-names.ts";
 import { parseShard, type Shard } from "./shard.ts";

@@ -1,14 +1,11 @@
-import type { Options } from "../options/table.ts";
-import type { Frontend } from "../running/frontend.ts";
-import type { Output } from "../terminal/output.ts";
-import { createOutput } from "../terminal/output.ts";
-import { checkReportFiles } from "../options/report-names.ts";
-import { checkDistinctFiles } from "../options/report-names.ts";
-import type { Notifier } from "../running/frontend.ts";
-import { sanitise } from "../terminal/output.ts";
-import { startSearchProgress } from "../reports/search-progress.ts";
-import { commandLine } from "../options/invocation.ts";
 import { join } from "node:path";
+import { commandLine } from "../options/invocation.ts";
+import { checkDistinctFiles, checkReportFiles } from "../options/report-names.ts";
+import type { Options } from "../options/table.ts";
+import { startSearchProgress } from "../reports/search-progress.ts";
+import type { Frontend, Notifier } from "../running/frontend.ts";
+import type { Output } from "../terminal/output.ts";
+import { createOutput, sanitise } from "../terminal/output.ts";
 
 /** Throws UserError if the reports cannot be written. */
 export function frontendFor(options: Options): Frontend & { readonly output: Output } {

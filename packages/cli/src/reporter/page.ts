@@ -1,10 +1,11 @@
 // Writes report.html for a command that has executed runs.
-import type { Command } from "../running/command.ts";
+
+import type { Report } from "@raft-stress/report";
+import type { ClosingOptions } from "../reports/closing-options.ts";
 import { hasFailed } from "../results/tally.ts";
+import type { Command } from "../running/command.ts";
 import type { Session } from "../running/request.ts";
 import { subjectTypeOf } from "../subjects/choose.ts";
-import type { ClosingOptions } from "../reports/closing-options.ts";
-import type { Report } from "@raft-stress/report";
 
 export function pageWriter({ session, tally, logs }: Command): PageWriter {
   return async (report, ending) => {

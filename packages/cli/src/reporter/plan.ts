@@ -1,10 +1,8 @@
 // The output of a dry run.
 
-import type { Session } from "../running/request.ts";
+import { formatSizes, runsOfEach } from "../jobs/select.ts";
 import { iterationsOf } from "../running/goal.ts";
-import { runsOfEach } from "../jobs/select.ts";
-import { formatSizes } from "../jobs/select.ts";
-import type { OpenRequest } from "../running/request.ts";
+import type { OpenRequest, Session } from "../running/request.ts";
 
 export function printPlan(session: Session): void {
   const { options, output, tests, seed, settings } = session;

@@ -1,9 +1,10 @@
 // Lays out the causes of a report for the terminal.
-import type { Paints } from "./paints.ts";
+
 import type { CauseReport, Report } from "@raft-stress/report";
 import { pluralise } from "@raft-stress/results";
 import { causeBlock, fixedLines, maxBlockWidth, rootsOf } from "./cause-block.ts";
 import { type ClosingOptions, isWhole } from "./closing-options.ts";
+import type { Paints } from "./paints.ts";
 import { hardWrap, labelledLines } from "./rows.ts";
 
 const maxBlocks = 3;

@@ -1,5 +1,4 @@
 import type { ClockKind } from "@raft-stress/results";
-import type { SuggestedCommand } from "./suggestions.ts";
 import type { HistoryReport } from "../results/history/changes.ts";
 import type { EndReason } from "../results/run-result.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
@@ -9,6 +8,7 @@ import type { FixVerdict } from "../running/request.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
 import type { AcceptedReport } from "./accepted-lines.ts";
 import type { Screen } from "./last-screen.ts";
+import type { SuggestedCommand } from "./suggestions.ts";
 
 /** Describes how a command ended. All report formats use it. */
 export interface ClosingOptions {

@@ -1,5 +1,3 @@
-import type { SuggestedCommand } from "./suggestions.ts";
-import type { Paints } from "./paints.ts";
 import type { Report, Result } from "@raft-stress/report";
 import { pluralise, shownPath } from "@raft-stress/results";
 import type { UnreachedCode } from "../results/unreached-code.ts";
@@ -9,7 +7,9 @@ import { maxBlockWidth } from "./cause-block.ts";
 import { causeLines } from "./cause-lines.ts";
 import { type ClosingOptions, isWhole } from "./closing-options.ts";
 import { recapLines } from "./last-screen.ts";
+import type { Paints } from "./paints.ts";
 import { summarySentence } from "./remarks.ts";
+import type { SuggestedCommand } from "./suggestions.ts";
 
 /**
  * Returns the lines below the table: a block for each cause of failures, the statistics of --stats,

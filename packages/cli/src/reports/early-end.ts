@@ -1,7 +1,7 @@
 // A command that ends early writes its error to its reports, because CI would otherwise read those
 // of the previous command. All of this is synchronous, so that it also works while the process
 // exits.
-import { markUnwritten } from "../terminal/unwritten-files.ts";
+
 import {
   appendFileSync,
   closeSync,
@@ -25,6 +25,7 @@ import { createOutput, isGithubActions } from "../terminal/output.ts";
 import { internalFile } from "../terminal/own-files.ts";
 import { otherHolderOf } from "../terminal/process-lock.ts";
 import { decode } from "../terminal/text-file.ts";
+import { markUnwritten } from "../terminal/unwritten-files.ts";
 import { markEarlierPages } from "./earlier-pages.ts";
 import {
   type CommandError,

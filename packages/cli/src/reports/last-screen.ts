@@ -1,8 +1,9 @@
 // The report of the first cause often scrolls out of a small terminal before the command ends.
-import type { Paints } from "./paints.ts";
+
 import { stripVTControlCharacters } from "node:util";
 import type { Report } from "@raft-stress/report";
 import { commandLine } from "./cause-block.ts";
+import type { Paints } from "./paints.ts";
 import { hardWrap, labelWidth, truncate } from "./rows.ts";
 
 export interface Screen {

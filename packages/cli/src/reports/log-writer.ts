@@ -20,7 +20,9 @@ export function logWriter(session: Session, backend: Backend, logs: LogStore): S
     const isAdded = result.failure?.proof?.type === "realTime";
     const clock = isAdded ? "real" : settings.clock;
     const { origin } = part.backend;
-    const ownOrigin = isAdded ? { options: commandLine.recorded({ ...origin.options, clock }) } : origin;
+    const ownOrigin = isAdded
+      ? { options: commandLine.recorded({ ...origin.options, clock }) }
+      : origin;
     const type = commandLine.subjectTypeOf(origin.options);
     const command = { settings: { ...settings, clock }, directory: request.directory, type };
     const localResult = { ...result, job: { ...job, test: part.test } };

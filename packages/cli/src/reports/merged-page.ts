@@ -1,9 +1,10 @@
 // The report.html of `merge`. It needs no code: the recorded runs come from the shards' pages.
-import { programCommand } from "../options/invocation.ts";
-import { ownVersion } from "../installation.ts";
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type PageCause, type PageData, packReport, parsePage } from "@raft-stress/report";
+import { ownVersion } from "../installation.ts";
+import { programCommand } from "../options/invocation.ts";
 import { formatShard } from "../options/shard.ts";
 import type { FoundShard } from "../results/found-shards.ts";
 import { relocated } from "../results/relocate.ts";
@@ -70,7 +71,10 @@ function moved(cause: PageCause, { plan, directory }: FoundShard): PageCause {
     remarks: cause.remarks.map((remark) => ({ ...remark, text: inText(remark.text) })),
     commands: cause.commands.map(({ label, text, withLog }) => ({
       label,
-      text: label === "log" ? relocated({ plan, log: text }, directory, programCommand()).log : inText(text),
+      text:
+        label === "log"
+          ? relocated({ plan, log: text }, directory, programCommand()).log
+          : inText(text),
       withLog: withLog && inText(withLog),
     })),
     ...(cause.logsCommand && { logsCommand: inText(cause.logsCommand) }),

@@ -1,23 +1,19 @@
 // The recorded runs that report.html holds.
-import { existsSync, readFileSync } from "node:fs";
-import type { RunData } from "@raft-stress/report";
-import { explainingSteps, findingOf, type RunFailure, type ShownEvent } from "@raft-stress/results";
+
+import { explainingSteps, type RunFailure, type ShownEvent } from "@raft-stress/results";
 import {
   affordableMargin,
   codeWindows,
   type EventWindow,
   excerptOf,
-  filesIn,
   getterUses,
   hasWholeCalls,
+  machineName,
   margins,
   type Scope,
-  select,
   sourceRows,
-  splitPlace,
   type Timeline,
-  textOf,
-  timelineOfTrace,
+  type TimelineEntry,
   wholeRun,
   windowAt,
   windowsAround,
@@ -27,7 +23,6 @@ import { hasSameHashes } from "../results/run-result.ts";
 import { untilAborted } from "../running/budget.ts";
 import type { Investigation } from "../running/reduction.ts";
 import type { Backend } from "../running/suite.ts";
-import { failureLines, rejectedAnswers, withOwnFailure } from "./page-failure.ts";
 
 /** The events that a page holds in full, and the entries of its diagrams, for all of its runs. */
 const maxSize = { events: 6000, diagram: 60_000 };
@@ -39,9 +34,9 @@ const codeMargin = { before: 20, after: 3 };
 const maxCodeLines = 200;
 const tooManySteps = "the run has too many steps";
 
-const stepsOf = ({ run: { failure, entries = [] }, leads = [] }: Investigation) => [
+export const stepsOf = ({ run: { failure, entries = [] }, leads = [] }: Investigation) => [
   ...explainingSteps(failure),
-  ...(findingOf(failure, "story")?.steps ?? rejectedAnswers(entries, failure?.observed)),
+  ...(failure?.findings.story?.steps ?? rejectedAnswers(entries, failure?.observed)),
   ...leads,
 ];
 
@@ -62,7 +57,7 @@ const byKeyEvent = <T>(found: Investigation, valueAt: (event: number) => T) =>
   Object.fromEntries([...new Set(keyEventsOf(found))].map((event) => [event, valueAt(event)]));
 
 /** Returns, by key event, the lines that ran in its calls. */
-function codeOf(part: Timeline, found: Investigation): NonNullable<RunData["code"]> {
+function codeOf(part: Timeline, found: Investigation): NonNullable<Investigation["code"]> {
   return byKeyEvent(found, (event) => sourceRows(part, event, maxCodeLines));
 }
 
@@ -70,7 +65,7 @@ function codeOf(part: Timeline, found: Investigation): NonNullable<RunData["code
 function forPage(timeline: Timeline, scope: Scope, found: Investigation) {
   const part = partWithSteps(timeline, found, scope.code!);
   const getters = byKeyEvent(found, (event) => getterUses(part, event - codeMargin.before, event));
-  const excerpt: Timeline & Pick<RunData, "getters"> = { ...excerptOf(timeline, scope), getters };
+  const excerpt = { ...excerptOf(timeline, scope), getters };
   const shown = { timeline: excerpt, code: codeOf(part, found) };
   if (!isLong(scope)) return { ...shown, widerWindows: widerWindowsOf(timeline, found) };
   // A long run is recorded only once.
@@ -79,7 +74,7 @@ function forPage(timeline: Timeline, scope: Scope, found: Investigation) {
 }
 
 /** Of a long run, the page has the first election and what surrounds the key events and the end. */
-function scopeOf(found: Investigation, runs: number): Scope {
+export function scopeOf(found: Investigation, runs: number): Scope {
   const { entries = [] } = found.run;
   const [end, events] = [entries.at(-1)?.event ?? 0, maxSize.events / runs];
   const steps = stepsOf(found);
@@ -211,61 +206,26 @@ export async function withWiderCode(
   }
 }
 
-/** Returns the shortest failing run, to which the key events refer. */
-export function pageRun(investigation: Investigation, causes: number): RunData | undefined {
-  const { run, whyNoTimeline, whyNarrowCode, code = {} } = investigation;
-  // A run that ends its process cannot be recorded, and one without events has no diagram.
-  if (!run.entries?.length) return undefined;
-  const timelineFromTrace = () => ({
-    ...timelineOfTrace(run.entries!),
-    ...(whyNoTimeline && {
-      fieldsNote: `your fields and source lines were not recorded: ${whyNoTimeline}`,
-    }),
-  });
-  const timeline =
-    investigation.timeline ?? excerptOf(timelineFromTrace(), scopeOf(investigation, causes));
-  const files = new Set(filesIn(timeline.stacks));
-  for (const row of Object.values(code).flat()) if ("file" in row) files.add(row.file);
-  const lines = run.failure && failureLines(run.failure);
-  // These have a file even if the run's code was not recorded.
-  for (const step of [...(lines ?? []), ...stepsOf(investigation)])
-    if ("place" in step && step.place) files.add(splitPlace(step.place).file);
-  const sources = [...files].filter(existsSync).map((file) => [file, readFileSync(file, "utf8")]);
-  return {
-    servers: run.servers ?? 0,
-    ...timeline,
-    ...(run.failure && { entries: withOwnFailure(timeline.entries, run.failure) }),
-    failureLines: lines,
-    code,
-    whyNarrowCode,
-    sources: Object.fromEntries(sources),
-  };
-}
+type Traced = Pick<TimelineEntry, "event" | "atMs" | "server" | "detail">;
 
-/**
- * Returns key events for a failure that has none: the answers that it rejects, or else the last
- * steps of the test and the last client operations with its value. The failure comes last.
- */
-export function landmarkEvents(
-  run: RunData,
-  observed: RunFailure["observed"],
+/** Returns the answers to the operations that contradict each other. */
+export function rejectedAnswers(
+  entries: readonly Traced[],
+  { calls = [] }: RunFailure["observed"] = {},
 ): readonly ShownEvent[] {
-  const end = run.entries.findLastIndex(({ topic }) => topic === "FAIL");
-  const entries = run.entries.slice(0, end + 1);
-  const timeline = { stacks: [], hasGroups: false, ...run, entries };
-  const answers = rejectedAnswers(entries, observed).toSorted((a, b) => a.event - b.event);
-  const { value } = observed ?? {};
-  const operations = value === undefined ? [] : select(timeline, { grep: value, topics: ["RETN"] });
-  const steps = entries.filter(
-    ({ topic, detail, event }) => topic === "TEST" && !detail && event < entries[end]!.event,
-  );
-  const others = answers.length > 0 ? [] : [...steps.slice(-4), ...operations.slice(-4)];
-  const chosen = new Set([...others, entries.at(-1)]);
-  const marked = entries
-    .filter((entry) => chosen.has(entry))
-    .map((entry) => {
-      const { event, atMs, server } = entry;
-      return { event, atMs, text: textOf(entry), ...(server >= 0 && { server }) };
-    });
-  return [...answers, ...marked];
+  return calls.flatMap(({ client, atMs: calledMs, returnMs }) => {
+    const reply = entries.findLast(
+      ({ detail, server, atMs }) =>
+        detail?.kind === "reply" && atMs === returnMs && machineName(server) === client,
+    )?.detail;
+    const answer = entries.find(
+      ({ detail }) =>
+        detail?.kind === "answer" && reply?.kind === "reply" && detail.call === reply.call,
+    );
+    if (answer === undefined) return [];
+    const { event, atMs, server } = answer;
+    const began = `${(calledMs / 1000).toFixed(3)} s`;
+    const text = `${machineName(server)} answered the operation that ${client} began at ${began}`;
+    return { event, atMs, server, text };
+  });
 }

@@ -1,9 +1,3 @@
-import type { Options } from "../options/table.ts";
-import type { Output } from "../terminal/output.ts";
-import { deletedMeanwhile } from "../terminal/unwritten-files.ts";
-import { finalStatus } from "../terminal/unwritten-files.ts";
-import { markUnwritten } from "../terminal/unwritten-files.ts";
-import { unwrittenSentences } from "../terminal/unwritten-files.ts";
 import { closeSync, constants, fstatSync, openSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { truncateAppended } from "@raft-stress/engine/run/log-limit";
@@ -14,10 +8,18 @@ import {
   type ReportKind,
   type ReportOptions,
 } from "../options/report-names.ts";
+import type { Options } from "../options/table.ts";
 import type { Tally } from "../results/tally.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
 import { makeDirectory } from "../terminal/directory.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
+import type { Output } from "../terminal/output.ts";
+import {
+  deletedMeanwhile,
+  finalStatus,
+  markUnwritten,
+  unwrittenSentences,
+} from "../terminal/unwritten-files.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 import { noteReports, setPartialReport, wantsGithub } from "./early-end.ts";
 import { summaryLine } from "./json-lines.ts";

@@ -1,38 +1,41 @@
-import type { Output } from "../terminal/output.ts";
-import type { RunListener } from "../running/reporter.ts";
-import { dropUnrecordedRuns } from "./resumed-json.ts";
-import { openReportFiles } from "./report-files.ts";
-import { pageWriter } from "../reporter/page.ts";
-import type { Ending } from "../running/reporter.ts";
-import { suggestNextCommand } from "./suggestions.ts";
-import { withCommand } from "./suggestions.ts";
-import { subjectTypeOf } from "../subjects/choose.ts";
-import type { Options } from "../options/table.ts";
-import type { PageWriter } from "../reporter/page.ts";
-import { createPaints } from "./paints.ts";
-import { isAdversarial } from "../options/settings.ts";
 import type { Report, Row } from "@raft-stress/report";
 import { runsOfEach } from "../jobs/select.ts";
 import { formatDuration } from "../options/durations.ts";
+import { isAdversarial } from "../options/settings.ts";
 import { formatShard } from "../options/shard.ts";
+import type { Options } from "../options/table.ts";
+import type { PageWriter } from "../reporter/page.ts";
+import { pageWriter } from "../reporter/page.ts";
 import { withSkippedFaultTests } from "../results/fault-tests.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Command } from "../running/command.ts";
 import type { CommandGoal } from "../running/goal.ts";
+import type { Ending, RunListener } from "../running/reporter.ts";
 import { hasEarlierControl, type Session } from "../running/request.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
 import type { Backend } from "../running/suite.ts";
+import { subjectTypeOf } from "../subjects/choose.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
+import type { Output } from "../terminal/output.ts";
 import { namesOf, textWidth, wrap } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 import { runLine, startLine } from "./json-lines.ts";
 import { NewCauses } from "./new-causes.ts";
+import { createPaints } from "./paints.ts";
 import { failureLine, progressKind, startProgress } from "./progress.ts";
 import { reportOf } from "./report.ts";
-import { keepRunsOnError, type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
+import {
+  keepRunsOnError,
+  openReportFiles,
+  type ReportFiles,
+  writeDrafts,
+  writeReports,
+} from "./report-files.ts";
 import { resultOf } from "./result.ts";
+import { dropUnrecordedRuns } from "./resumed-json.ts";
 import { maxRows } from "./shown-rows.ts";
+import { suggestNextCommand, withCommand } from "./suggestions.ts";
 import { tableRows } from "./test-reports.ts";
 import { totalExpected } from "./view.ts";
 
@@ -101,8 +104,13 @@ export function startReporting(command: Command, output: Output): RunListener {
     resultDirectories: logs.isCreated ? [logs.directory] : [],
     hasEarlierControl: hasEarlierControl(session),
     fixVerdicts: request.fixVerdicts?.(),
-    next: suggests && outcome.reason === "done" ? suggestNextCommand(subject, session, tally) : undefined,
-    forGap: suggests ? withCommand(subject.suggestForGap?.(session, tally.facts), options) : undefined,
+    next:
+      suggests && outcome.reason === "done"
+        ? suggestNextCommand(subject, session, tally)
+        : undefined,
+    forGap: suggests
+      ? withCommand(subject.suggestForGap?.(session, tally.facts), options)
+      : undefined,
     replayCommand: backend.replayCommand,
   });
   const endingAfter = (error: UnmetRequirement) =>

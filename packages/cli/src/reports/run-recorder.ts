@@ -1,8 +1,7 @@
-import { markUnwritten } from "../terminal/unwritten-files.ts";
-import { ownVersion } from "../installation.ts";
 import { statSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { ShardedCommand } from "@raft-stress/results/stored";
+import { ownVersion } from "../installation.ts";
 import type { RunsBefore } from "../jobs/order.ts";
 import type { Shard } from "../options/shard.ts";
 import { DiskReserve, isDiskFull } from "../results/disk-reserve.ts";
@@ -20,6 +19,7 @@ import { causesOf, hasFailed } from "../results/tally.ts";
 import type { TestedCode } from "../results/tested-files.ts";
 import type { Command } from "../running/command.ts";
 import type { Backend } from "../running/suite.ts";
+import { markUnwritten } from "../terminal/unwritten-files.ts";
 
 /**
  * The finished iterations of a test: all below `next` except the `missing` ones. These are few,

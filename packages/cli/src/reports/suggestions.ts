@@ -1,19 +1,19 @@
 // The commands that a passing command suggests.
 
-import type { Subject } from "../running/subject.ts";
-import type { FinishedCommand } from "../running/subject.ts";
-import type { Tally } from "../results/tally.ts";
-import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
-import type { Suggestion } from "../running/subject.ts";
-import type { Options } from "../options/table.ts";
 import { runCommand } from "../options/invocation.ts";
+import type { Options } from "../options/table.ts";
+import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
+import type { Tally } from "../results/tally.ts";
+import type { FinishedCommand, Subject, Suggestion } from "../running/subject.ts";
 
 export function suggestNextCommand({ suggest }: Subject, session: FinishedCommand, tally: Tally) {
   const { iter, clock, loop, seed, shard } = session.options;
   const isReplay = seed !== undefined && iter === 1;
   const fallbacks = lostCheckCounts(tally)?.["the virtual clock"];
   const isRealTime = clock === "real" || fallbacks === tally.passed + tally.failed;
-  return isRealTime || loop || shard || isReplay ? undefined : withCommand(suggest?.(session, tally), session.options);
+  return isRealTime || loop || shard || isReplay
+    ? undefined
+    : withCommand(suggest?.(session, tally), session.options);
 }
 
 export interface SuggestedCommand {

@@ -1,11 +1,12 @@
 // Words how many runs a command has made, and what they show.
-import type { RateClaim } from "../settings/settings.ts";
+
 import { pluralise } from "@raft-stress/results";
 import { invariantUsage } from "../results/qualifications/invariants.ts";
 import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import { confidence, formatPercent, rateBoundAfterCleanRuns } from "../results/statistics.ts";
 import type { Tally } from "../results/tally.ts";
 import { isClaimShown, isSkipped, runsOnCurrentCode } from "../running/goal.ts";
+import type { RateClaim } from "../settings/settings.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { formatNumber } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing-options.ts";

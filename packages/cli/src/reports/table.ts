@@ -1,10 +1,10 @@
-import { subjectTypeOf } from "../subjects/choose.ts";
-import type { Paints } from "./paints.ts";
 import { stripVTControlCharacters } from "node:util";
 import type { Figure, Row } from "@raft-stress/report";
 import Table from "cli-table3";
 import type { Options } from "../options/table.ts";
+import { subjectTypeOf } from "../subjects/choose.ts";
 import { wrap } from "../terminal/text.ts";
+import type { Paints } from "./paints.ts";
 
 export interface TableOptions extends Pick<Options, "clock" | "exec" | "go" | "stats" | "timing"> {
   readonly quiet?: boolean;

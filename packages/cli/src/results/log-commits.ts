@@ -1,9 +1,10 @@
 // Finds the commit for the header of a log. Git is asked only when the first log is written, so a
 // command that passes starts no process for it.
-import type { CodePaths } from "../settings/subject-type.ts";
+
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { isBelow } from "@raft-stress/system/paths";
+import type { CodePaths } from "../settings/subject-type.ts";
 import { checkoutOf } from "../terminal/checkout.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import { askGit } from "../terminal/git.ts";

@@ -1,12 +1,15 @@
-import type { BasicRunSettings } from "@raft-stress/results";
-import type { SimulationIdentity } from "@raft-stress/results";
-import type { SubjectType } from "../settings/subject-type.ts";
-import type { Settings } from "../settings/settings.ts";
-import { ownVersion } from "../installation.ts";
-import type { Checkpoint } from "@raft-stress/results";
+import {
+  type BasicRunSettings,
+  type Checkpoint,
+  isHang,
+  type SimulationIdentity,
+} from "@raft-stress/results";
 import { firstLineOfLog, formatHeaderFields } from "@raft-stress/results/stored";
 import { hexHash } from "@raft-stress/system/hash";
+import { ownVersion } from "../installation.ts";
 import { shellWord } from "../options/shell.ts";
+import type { Settings } from "../settings/settings.ts";
+import type { SubjectType } from "../settings/subject-type.ts";
 import { pathInCheckout } from "../terminal/checkout.ts";
 import { withUserPaths } from "../terminal/commit-copy.ts";
 import { readText } from "../terminal/text-file.ts";
@@ -161,7 +164,8 @@ export function formatLogHeader(
     "trace hash": result.traceHash || noTraceHash,
     "output hash": outputHashOf(result),
     events: result.events,
-    checkpoint: failure?.hang && formatCheckpoint(failure.hang.recorded),
+    checkpoint:
+      isHang(failure) && failure.hang ? formatCheckpoint(failure.hang.recorded) : undefined,
     load:
       external &&
       `${external.load.toFixed(1)} at its start, ${external.beside} parallel ` +

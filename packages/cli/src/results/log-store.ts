@@ -1,5 +1,3 @@
-import { deletedMeanwhile } from "../terminal/unwritten-files.ts";
-import { markUnwritten } from "../terminal/unwritten-files.ts";
 import {
   accessSync,
   appendFileSync,
@@ -18,6 +16,7 @@ import { makeDirectory, nearestExisting } from "../terminal/directory.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import { internalFile, isTaken } from "../terminal/own-files.ts";
 import { takeLock } from "../terminal/process-lock.ts";
+import { deletedMeanwhile, markUnwritten } from "../terminal/unwritten-files.ts";
 
 /** Read at the start, because the process may later switch to the time zone of simulated runs. */
 const localOffsetMs = new Date().getTimezoneOffset() * 60_000;

@@ -1,10 +1,10 @@
 // Corrects the paths and commands of a shard, whose directory may come from another machine.
 
-import { reportName } from "./log-store.ts";
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import type { ShardedCommand } from "@raft-stress/results/stored";
 import { shellWord } from "../options/shell.ts";
+import { reportName } from "./log-store.ts";
 
 const commandFields = ["command", "goOn", "replay", "text"];
 const wordPattern = /(?:'[^'\n]*'|"[^"\n]*"|[^\s()])+/g;

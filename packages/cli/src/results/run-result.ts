@@ -1,8 +1,6 @@
-import type { RunVariation } from "@raft-stress/results/variation";
-import type { IterationResult } from "@raft-stress/results";
-import type { CodeBlock } from "@raft-stress/results";
-import type { BranchTrace, RunFailure } from "@raft-stress/results";
+import type { BranchTrace, CodeBlock, IterationResult, RunFailure } from "@raft-stress/results";
 import type { CommandFact, RunEvidence } from "@raft-stress/results/facts";
+import type { RunVariation } from "@raft-stress/results/variation";
 import type { LogContent } from "./log-store.ts";
 
 /** The result of one test within a run of --exec, as its runner has reported it. */

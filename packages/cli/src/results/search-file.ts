@@ -1,8 +1,9 @@
 // The state of a search is kept next to a log, as compressed JSON.
-import { markUnwritten } from "../terminal/unwritten-files.ts";
+
 import { readFileSync } from "node:fs";
 import { constants, gunzipSync, gzipSync } from "node:zlib";
 import { replaceOwnFile } from "../terminal/own-files.ts";
+import { markUnwritten } from "../terminal/unwritten-files.ts";
 
 export interface SearchFile {
   readonly v: number;

@@ -1,9 +1,9 @@
-import type { Settings } from "../settings/settings.ts";
 import type { RunOrder } from "../jobs/order.ts";
 import type { KnownCauses } from "../results/accepted/known-causes.ts";
 import type { LogStore } from "../results/log-store.ts";
 import type { SaveLog } from "../results/run-result.ts";
 import type { Tally } from "../results/tally.ts";
+import type { Settings } from "../settings/settings.ts";
 import type { CommandGoal } from "./goal.ts";
 import type { Session } from "./request.ts";
 import type { Subject } from "./subject.ts";

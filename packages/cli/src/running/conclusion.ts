@@ -2,9 +2,8 @@
 // only what runs.json records, so a single command, merged shards and a resumed command all get the
 // same status.
 
-import { formatSlowLines } from "@raft-stress/results/variation";
-import { parseSlowLines } from "@raft-stress/results/variation";
 import { distinct, qualificationKinds } from "@raft-stress/results/facts";
+import { formatSlowLines, parseSlowLines } from "@raft-stress/results/variation";
 import { neverPassing } from "../results/accepted/never-passing.ts";
 import { withSkippedFaultTests } from "../results/fault-tests.ts";
 import type { HistoryReport } from "../results/history/changes.ts";

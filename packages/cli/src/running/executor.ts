@@ -1,6 +1,4 @@
-import type { BasicRunSettings } from "@raft-stress/results";
-import type { OptionalMethod } from "@raft-stress/results";
-import type { Job } from "@raft-stress/results";
+import type { BasicRunSettings, Job, OptionalMethod } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import type { Scope } from "@raft-stress/timeline";
 import type { TestInfo } from "../jobs/select.ts";

@@ -1,9 +1,8 @@
-import type { SubjectType } from "../settings/subject-type.ts";
-import type { Settings } from "../settings/settings.ts";
-import type { RateClaim } from "../settings/settings.ts";
 import { runTimeoutMs } from "../options/settings.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import type { Tally, TestTally } from "../results/tally.ts";
+import type { RateClaim, Settings } from "../settings/settings.ts";
+import type { SubjectType } from "../settings/subject-type.ts";
 
 /** How many runs a command executes, and what claim they should establish. */
 export interface CommandGoal {

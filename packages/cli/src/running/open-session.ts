@@ -1,20 +1,19 @@
-import { variationOf } from "@raft-stress/results/variation";
-import type { Frontend } from "./frontend.ts";
-import type { SubjectType } from "../settings/subject-type.ts";
-import { iterationsOf } from "./goal.ts";
 import { resolve } from "node:path";
-import { isAdversarial } from "../options/settings.ts";
 import { formatSeed, parseSeed } from "@raft-stress/results";
 import { Facts } from "@raft-stress/results/facts";
 import { forgetVariables } from "@raft-stress/results/secrets";
+import { variationOf } from "@raft-stress/results/variation";
 import type { TestInfo } from "../jobs/select.ts";
-import { runSettings } from "../options/settings.ts";
+import { isAdversarial, runSettings } from "../options/settings.ts";
 import { type Range, rangesOf } from "../options/shard.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import { resetCommits } from "../results/log-commits.ts";
 import { checkWritable } from "../results/log-store.ts";
 import type { EarlierRuns } from "../results/runs-record.ts";
+import type { SubjectType } from "../settings/subject-type.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import type { Frontend } from "./frontend.ts";
+import { iterationsOf } from "./goal.ts";
 import { type OpenRequest, reportNotice, type Session, type SessionRequest } from "./request.ts";
 import { usableMachine, workersFor } from "./usable-machine.ts";
 

@@ -1,8 +1,4 @@
 import type { BasicRunSettings } from "@raft-stress/results";
-import type { Frontend } from "./frontend.ts";
-import type { Settings } from "../settings/settings.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import type { Notice } from "../settings/chosen.ts";
 import type { Facts, QualificationKind } from "@raft-stress/results/facts";
 import type { TestInfo } from "../jobs/select.ts";
 import type { Range } from "../options/shard.ts";
@@ -11,6 +7,9 @@ import type { LogOrigin } from "../results/log-file.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import type { EarlierRuns } from "../results/runs-record.ts";
 import type { Tally } from "../results/tally.ts";
+import type { ChosenOptions, Notice } from "../settings/chosen.ts";
+import type { Settings } from "../settings/settings.ts";
+import type { Frontend } from "./frontend.ts";
 
 /** The outcome of a finished session, for --watch. */
 export interface FinishedSession {

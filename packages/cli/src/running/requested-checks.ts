@@ -1,10 +1,10 @@
 // The checks that options request, and the evidence that shows each to have been made.
 
-import type { SubjectType } from "../settings/subject-type.ts";
-import type { Settings } from "../settings/settings.ts";
 import { formatList } from "@raft-stress/results";
 import type { CommandFact, FactOf, Facts } from "@raft-stress/results/facts";
 import { groupBy } from "@raft-stress/system/groups";
+import type { Settings } from "../settings/settings.ts";
+import type { SubjectType } from "../settings/subject-type.ts";
 
 type Request = FactOf<"requested">;
 
@@ -62,9 +62,19 @@ const checks: Readonly<Record<string, RequestedCheck>> = {
 };
 
 /** Returns the facts that record what a test's options request, so that `merge` knows it too. */
-export function requestedChecks(options: Settings, type: SubjectType, test: string): readonly CommandFact[] {
+export function requestedChecks(
+  options: Settings,
+  type: SubjectType,
+  test: string,
+): readonly CommandFact[] {
   return Object.entries(checks).flatMap(([check, { namesIn }]) =>
-    namesIn(options, type).map((name) => ({ kind: "requested" as const, check, name, test, runs: 0 })),
+    namesIn(options, type).map((name) => ({
+      kind: "requested" as const,
+      check,
+      name,
+      test,
+      runs: 0,
+    })),
   );
 }
 

@@ -1,4 +1,3 @@
-import type { LeftFile } from "@raft-stress/system/files";
 import {
   existsSync,
   mkdirSync,
@@ -15,6 +14,7 @@ import {
   removeTemporaryDirectory,
   removeTree,
 } from "@raft-stress/engine/files/temporary";
+import type { LeftFile } from "@raft-stress/system/files";
 import { shQuote } from "../options/shell.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";

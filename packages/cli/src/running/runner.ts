@@ -1,8 +1,8 @@
-import type { Settings } from "../settings/settings.ts";
 import { formatSeed, type Job, parseSeed, runSeed } from "@raft-stress/results";
 import type { OrderedRun, RunSource } from "../jobs/order.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import type { EndReason, RunFinished, RunResult } from "../results/run-result.ts";
+import type { Settings } from "../settings/settings.ts";
 import { deletedDirectory, isCurrentDirectoryDeleted } from "../terminal/directory.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { Batches } from "./batches.ts";

@@ -1,8 +1,3 @@
-import type { Frontend } from "./frontend.ts";
-import type { SettingName } from "../settings/settings.ts";
-import type { Notice } from "../settings/chosen.ts";
-import type { Settings } from "../settings/settings.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
 import type { Proof } from "@raft-stress/results";
 import type { Facts } from "@raft-stress/results/facts";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
@@ -12,6 +7,9 @@ import type { LogHeader, LogOrigin } from "../results/log-file.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Hashes } from "../results/tested-files.ts";
+import type { ChosenOptions, Notice } from "../settings/chosen.ts";
+import type { SettingName, Settings } from "../settings/settings.ts";
+import type { Frontend } from "./frontend.ts";
 import type { OpenRequest, PackageNames, Session, SessionRequest } from "./request.ts";
 import type { Suite } from "./suite.ts";
 

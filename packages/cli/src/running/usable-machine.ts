@@ -1,9 +1,10 @@
 // Decides how many simulated runs a command may execute at a time if the user has not said.
-import type { WorkerNeeds } from "../settings/subject-type.ts";
+
 import { statfsSync } from "node:fs";
 import { availableParallelism, freemem, tmpdir, totalmem } from "node:os";
 import { posix } from "node:path";
 import { readOrEmpty } from "@raft-stress/system/files";
+import type { WorkerNeeds } from "../settings/subject-type.ts";
 
 export interface Machine {
   readonly processors: number;

@@ -1,6 +1,7 @@
 // The main module of the process that `measure` starts.
-import { runRequest } from "../reporter/wiring.ts";
+
 import { text } from "node:stream/consumers";
+import { runRequest } from "../reporter/wiring.ts";
 import { describeError } from "../terminal/error-text.ts";
 import { exit } from "../terminal/output.ts";
 import type { ChildSessionRequest } from "./measure.ts";

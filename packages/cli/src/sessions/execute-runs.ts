@@ -1,29 +1,29 @@
 // The stage of a command in which its runs are executed and counted.
 
-import type { RunListener } from "../running/reporter.ts";
-import { RunRecorder } from "../reports/run-recorder.ts";
-import { FailedCode } from "./control/failed-code.ts";
-import type { Command } from "../running/command.ts";
-import type { InterruptWatcher } from "../terminal/interrupt.ts";
-import type { EndReason } from "../results/run-result.ts";
-import { warningLines } from "../reports/warnings.ts";
-import { TimeSinks } from "../reports/time-sinks.ts";
-import { count } from "../results/tally.ts";
-import { Runner } from "../running/runner.ts";
 import { TimeShares } from "../jobs/time-shares.ts";
-import { addReadFiles } from "./tested-code/read-files.ts";
-import type { CurrentRun } from "../running/executor.ts";
-import { stoppedRuns } from "../running/slow-runs.ts";
-import { watchUnusualRuns } from "../running/slow-runs.ts";
 import { longRunLimit } from "../reports/long-runs.ts";
-import { watchSlowRuns } from "../running/slow-runs.ts";
-import { interruptedRuns } from "../running/slow-runs.ts";
-import { describeLoss } from "../running/lost-run.ts";
-import type { RunFinished } from "../results/run-result.ts";
-import { withRunInWarnings } from "../reports/warnings.ts";
+import type { RunRecorder } from "../reports/run-recorder.ts";
+import { TimeSinks } from "../reports/time-sinks.ts";
+import { warningLines, withRunInWarnings } from "../reports/warnings.ts";
 import { causesOfRun } from "../results/cause-count.ts";
+import type { EndReason, RunFinished } from "../results/run-result.ts";
 import { isTrialRun } from "../results/run-result.ts";
+import { count } from "../results/tally.ts";
+import type { Command } from "../running/command.ts";
+import type { CurrentRun } from "../running/executor.ts";
+import { describeLoss } from "../running/lost-run.ts";
+import type { RunListener } from "../running/reporter.ts";
+import { Runner } from "../running/runner.ts";
+import {
+  interruptedRuns,
+  stoppedRuns,
+  watchSlowRuns,
+  watchUnusualRuns,
+} from "../running/slow-runs.ts";
 import { UserError } from "../terminal/exit-codes.ts";
+import type { InterruptWatcher } from "../terminal/interrupt.ts";
+import type { FailedCode } from "./control/failed-code.ts";
+import { addReadFiles } from "./tested-code/read-files.ts";
 
 interface RunObservers {
   readonly listener: RunListener;

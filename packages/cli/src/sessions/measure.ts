@@ -1,11 +1,11 @@
-import { builtFile } from "../installation.ts";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { RunFailure } from "@raft-stress/results";
 import { idWithoutLines } from "@raft-stress/results";
+import type { JsonFailure } from "@raft-stress/results/json";
 import { execa } from "execa";
+import { builtFile } from "../installation.ts";
 import type { Counts } from "../results/significance.ts";
 import type { SessionRequest } from "../running/request.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
@@ -73,16 +73,12 @@ export async function measure(
   }
 }
 
-type FailureFields = Pick<RunFailure, "id" | "cause" | "exitStatus"> & {
-  readonly further?: readonly FailureFields[];
-};
-
-interface RunLine extends FailureFields {
+interface RunLine extends JsonFailure {
   readonly type: string;
   readonly test: string;
   readonly iteration: number;
   readonly outcome: string;
-  readonly failedCases?: readonly (FailureFields & { readonly test: string })[];
+  readonly failedCases?: readonly (JsonFailure & { readonly test: string })[];
 }
 
 function resultsIn(text: string): MeasuredResults {
@@ -102,7 +98,7 @@ function resultsIn(text: string): MeasuredResults {
   return results;
 }
 
-function failuresOf(failure: FailureFields, label: string): MeasuredFailure[] {
+function failuresOf(failure: JsonFailure, label: string): MeasuredFailure[] {
   return [failure, ...(failure.further ?? [])].map(({ id = {}, cause, exitStatus }) => ({
     key: JSON.stringify([label, idWithoutLines(id), exitStatus]),
     text: label + cause,

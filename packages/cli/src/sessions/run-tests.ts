@@ -1,8 +1,3 @@
-import type { Frontend } from "../running/frontend.ts";
-import type { Reporter } from "../running/reporter.ts";
-import type { OpenRequest } from "../running/request.ts";
-import { exitCodes } from "../terminal/exit-codes.ts";
-import { executeRuns } from "./execute-runs.ts";
 import { RunOrder } from "../jobs/order.ts";
 import { isBareReplay } from "../options/settings.ts";
 import { logWriter } from "../reports/log-writer.ts";
@@ -15,16 +10,20 @@ import { extendedDirectory } from "../results/samples.ts";
 import { hasFailed } from "../results/tally.ts";
 import type { Command } from "../running/command.ts";
 import { exitStatus, isIncomplete, unmetRequirements } from "../running/conclusion.ts";
+import type { Frontend } from "../running/frontend.ts";
 import { goalOf } from "../running/goal.ts";
 import { openRequest, openSession } from "../running/open-session.ts";
 import type { Investigations } from "../running/reduction.ts";
-import type { Session, SessionRequest } from "../running/request.ts";
+import type { Reporter } from "../running/reporter.ts";
+import type { OpenRequest, Session, SessionRequest } from "../running/request.ts";
 import { requestedChecks } from "../running/requested-checks.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
 import type { Suite } from "../running/suite.ts";
+import { exitCodes } from "../terminal/exit-codes.ts";
 import { type InterruptWatcher, watchForInterrupts } from "../terminal/interrupt.ts";
 import { FailedCode } from "./control/failed-code.ts";
 import { removeOldCopies } from "./control/old-copies.ts";
+import { executeRuns } from "./execute-runs.ts";
 import { markOutdatedRuns, reportOtherSettings, watchCode } from "./tested-code/tested-code.ts";
 
 /** What a command connects to the runner. */
@@ -153,7 +152,11 @@ function unmetAfterRuns({ session, goal, tally }: Command): readonly UnmetRequir
   return unmetRequirements(tally, { ...options, evidence: goal.evidence, ranges, named });
 }
 
-async function startCommand(session: Session, suite: Suite, loadSubject: Command["loadSubject"]): Promise<Command> {
+async function startCommand(
+  session: Session,
+  suite: Suite,
+  loadSubject: Command["loadSubject"],
+): Promise<Command> {
   const { options, tests, before } = session;
   const { subjectTypeOf } = session.commandLine;
   const goal = goalOf(options, subjectTypeOf(options));

@@ -1,6 +1,4 @@
-
-import type { Settings } from "./settings.ts";
-import type { SettingName } from "./settings.ts";
+import type { SettingName, Settings } from "./settings.ts";
 
 /** A sentence about an option that has no effect, or that overrides a log. */
 export interface Notice {

@@ -1,9 +1,10 @@
 // Finds the configuration file, which also marks a project outside Git.
-import { checkoutOf } from "../terminal/checkout.ts";
+
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { statOf } from "@raft-stress/system/files";
-import { existsSync } from "node:fs";
 import { withParents } from "@raft-stress/system/paths";
+import { checkoutOf } from "../terminal/checkout.ts";
 
 export const configName = "raft-stress.config.json";
 

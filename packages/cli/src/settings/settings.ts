@@ -1,4 +1,3 @@
-
 import type { Shard } from "../options/shard.ts";
 
 /** The claim that a failure rate is below `rate` with `confidence`, both in (0, 1). */

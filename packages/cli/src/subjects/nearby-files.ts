@@ -1,5 +1,5 @@
 // Lists the sources in which a command without a subject looks for the user's code.
-import { isSharedDirectory } from "../settings/config-location.ts";
+
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
@@ -7,6 +7,7 @@ import { entriesIn, readOrEmpty } from "@raft-stress/system/files";
 import { isBelow, withParents } from "@raft-stress/system/paths";
 import { labDirectories } from "../options/go-paths.ts";
 import { directoriesUpToRoot } from "../results/fingerprint/project.ts";
+import { isSharedDirectory } from "../settings/config-location.ts";
 
 const ignoredDirectory =
   /^(?:[._].*|node_modules|vendor|testdata|target|dist|venv|(?:site|dist)-packages)$/;

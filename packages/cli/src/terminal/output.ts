@@ -1,10 +1,8 @@
-import { markUnwritten } from "./unwritten-files.ts";
-import { unwrittenSentences } from "./unwritten-files.ts";
-import { finalStatus } from "./unwritten-files.ts";
 import { writeFileSync } from "node:fs";
 import { Socket } from "node:net";
 import { colouredText, plainText, withoutGithubCommands } from "@raft-stress/results";
 import { exitCodes } from "./exit-codes.ts";
+import { finalStatus, markUnwritten, unwrittenSentences } from "./unwritten-files.ts";
 
 /** The value of --color. */
 type ColorChoice = "auto" | "always" | "never";

@@ -1,10 +1,10 @@
 // Keeps track of results that could not be written, so that the command goes on, but fails.
-import { errorReason } from "./exit-codes.ts";
-import { makeDirectory } from "./directory.ts";
-import { withoutHugeInput } from "./huge-input.ts";
-import { exitCodes } from "./exit-codes.ts";
+
 import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { makeDirectory } from "./directory.ts";
+import { errorReason, exitCodes } from "./exit-codes.ts";
+import { withoutHugeInput } from "./huge-input.ts";
 
 /** The files that could not be written, keyed by the system's error message. */
 const unwritten = new Map<string, Set<string>>();

@@ -1,4 +1,5 @@
 // A log leads to the commit that wrote it, after the checkout has moved on.
+
 import {
   cpSync,
   mkdirSync,
@@ -16,6 +17,7 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { commitForLog, resetCommits } from "../../src/results/log-commits.ts";
 import { readHeader } from "../../src/sessions/replay/log-request.ts";
+import { codeOf } from "../../src/subjects/choose.ts";
 import { logsIn, newDirectory, start, until } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -65,12 +67,12 @@ describe.runIf(has("git"))("the commit of a log", () => {
     const hash = commit(cwd, { "raft.ts": "", "kv/kv.go": "" });
     write(cwd, { "night/a.log": "", "kv/new_test.go": "" });
     resetCommits(Infinity);
-    expect(commitForLog({}, cwd)).toBeUndefined();
-    expect(commitForLog({ raft: "raft.ts" }, cwd)).toEqual({ hash, isDirty: false });
+    expect(commitForLog(codeOf({}), cwd)).toBeUndefined();
+    expect(commitForLog(codeOf({ raft: "raft.ts" }), cwd)).toEqual({ hash, isDirty: false });
     const untrackedFile = "kv/new_test.go";
-    expect(commitForLog({ go: "kv" }, cwd)).toEqual({ hash, isDirty: true, untrackedFile });
+    expect(commitForLog(codeOf({ go: "kv" }), cwd)).toEqual({ hash, isDirty: true, untrackedFile });
     write(cwd, { "raft.ts": "edited" });
-    expect(commitForLog({ exec: "make" }, cwd)).toEqual({ hash, isDirty: true });
+    expect(commitForLog(codeOf({ exec: "make" }), cwd)).toEqual({ hash, isDirty: true });
   });
 
   it("is not one that was made during the runs", () => {
@@ -78,7 +80,7 @@ describe.runIf(has("git"))("the commit of a log", () => {
     const hash = commit(cwd, { "raft.ts": "" }, "2020-01-01T00:00:00Z");
     commit(cwd, { "raft.ts": "later" });
     resetCommits(Date.UTC(2021, 0));
-    expect(commitForLog({ raft: "raft.ts" }, cwd)).toEqual({ hash, isDirty: true });
+    expect(commitForLog(codeOf({ raft: "raft.ts" }), cwd)).toEqual({ hash, isDirty: true });
   });
 
   it("answers in a subdirectory of another, shallow clone, and changes nothing there", async () => {

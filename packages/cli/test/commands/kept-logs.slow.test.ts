@@ -5,6 +5,7 @@ import { has } from "../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import type { LogHeader } from "../../src/results/log-file.ts";
 import { logPaths } from "../../src/sessions/replay/paths.ts";
+import { mayBeCopyOf } from "../../src/subjects/go/locate.ts";
 import { logsIn, newDirectory, start } from "../support/command.ts";
 import { asCommand, execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
@@ -118,7 +119,7 @@ describe("logs of a TypeScript Raft", () => {
 it("a kept log never tests the checkout that wrote it", () => {
   const directory = project({ "deleted.ts": "" });
   const header = { directory, directoryInCheckout: "." } as LogHeader;
-  expect(logPaths(header, "any.log", true).file("deleted.ts")).toBe("deleted.ts");
+  expect(logPaths(header, "any.log", true).find("deleted.ts")).toBe("deleted.ts");
 });
 
 describe("without Git, the log of a Go package", () => {
@@ -128,7 +129,7 @@ describe("without Git, the log of a Go package", () => {
     const header = { directory: original } as LogHeader;
     const log = join(aroundLog, "logs", "any.log");
     const { result } = await asCommand({}, async () =>
-      resolve(logPaths(header, log).goPackage(".")),
+      resolve(logPaths(header, log).find(".", mayBeCopyOf)),
     );
     return result;
   }

@@ -140,7 +140,7 @@ it("merge finds the logs of a shard from an earlier version, which names no dire
     plan: { replay: "npx raft-stress --go raft __test__", ...origin },
   };
   const local = programCommand();
-  expect(relocated(record, directory)).toEqual({
+  expect(relocated(record, directory, local)).toEqual({
     lines: { "raft.go:1": { log: second } },
     proof: { goOn: `${local} replay ${shellWord(first!)} --explain-budget 1m` },
     facts: [{ text: `a warning\n  log: ${first}\n  replay: ${local} A` }],
@@ -148,5 +148,5 @@ it("merge finds the logs of a shard from an earlier version, which names no dire
   });
   const exact = (output: string) => `node --test --out=${join(output, "junit-report.xml")}`;
   const shard = { command: exact("results"), plan: { replay: "", directory: "results" } };
-  expect(relocated(shard, directory).command).toBe(exact(directory));
+  expect(relocated(shard, directory, local).command).toBe(exact(directory));
 });

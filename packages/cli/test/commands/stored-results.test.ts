@@ -1,4 +1,5 @@
 // What compare, merge and accept decide about the results of earlier commands.
+
 import { join, resolve } from "node:path";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
@@ -10,6 +11,7 @@ import { FailureAcceptance } from "../../src/results/accepted/acceptance.ts";
 import { readAccepted } from "../../src/results/accepted/file.ts";
 import { testRecord, writeRecord } from "../../src/results/runs-record.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
+import { codeOf } from "../../src/subjects/choose.ts";
 import { newDirectory } from "../support/command.ts";
 import { project } from "../support/project.ts";
 import { finished, testInfo } from "../support/tests.ts";
@@ -184,6 +186,6 @@ it("prefers the accepted failures of the current directory to those of the teste
   const [before, own] = [process.cwd(), project(files)];
   onTestFinished(() => process.chdir(before));
   process.chdir(own);
-  const { file } = FailureAcceptance.of({ accepted: undefined, go: project(files) })!;
+  const { file } = FailureAcceptance.of(undefined, codeOf({ go: project(files) }))!;
   expect(resolve(file, "..")).toBe(own);
 });

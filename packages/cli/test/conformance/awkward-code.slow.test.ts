@@ -1,6 +1,6 @@
-import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { readdirSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { runLines, start } from "../support/command.ts";

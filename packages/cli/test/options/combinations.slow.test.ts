@@ -1,8 +1,7 @@
 // Follows each option, in each command and for each kind of subject, from the command line to the
 // request that is executed, and through everything that stores or sends it. effects.slow.test.ts
 // observes what the request then does.
-import { parseLogHeader } from "../../src/sessions/replay/log-header.ts";
-import type { ChosenOptions } from "../../src/settings/chosen.ts";
+
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { forCommand, forSubject } from "../../src/options/applicable.ts";
@@ -28,7 +27,10 @@ import {
 import { formatLogHeader } from "../../src/results/log-file.ts";
 import type { TestSubject } from "../../src/running/subject.ts";
 import { toServedSubject, withShared, workerArguments } from "../../src/sessions/remote/subject.ts";
+import { parseLogHeader } from "../../src/sessions/replay/log-header.ts";
 import { logRequest } from "../../src/sessions/replay/log-request.ts";
+import type { ChosenOptions } from "../../src/settings/chosen.ts";
+import { subjectTypeOf } from "../../src/subjects/choose.ts";
 import { UserError } from "../../src/terminal/exit-codes.ts";
 import { newDirectory } from "../support/command.ts";
 
@@ -88,7 +90,9 @@ const logFile = join(newDirectory(), "any.log");
 
 /** Writes the header of a log, and reads it. */
 function logOf(options: Options) {
-  const command = { settings: runSettings(options, undefined), directory: process.cwd() };
+  const type = subjectTypeOf(options);
+  const settings = runSettings(options, type, undefined);
+  const command = { settings, directory: process.cwd(), type };
   const engine = options.engine === "wasm" ? "wasm" : "native";
   const simulation = { engine, go: "go1", version: "1" } as const;
   const isSimulatedGo = options.go !== undefined && options.clock === "virtual";

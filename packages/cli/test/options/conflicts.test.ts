@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { commandLineSource, completeOptions, type RawOptions } from "../../src/options/complete.ts";
-import { openRequest } from "../../src/running/open-session.ts";
+import { frontendFor } from "../../src/reporter/frontend.ts";
 import { newDirectory } from "../support/command.ts";
 
 const optionsOf = (values: RawOptions) => completeOptions([commandLineSource(values)]).options;
@@ -23,7 +23,6 @@ it("refuses options that would overwrite each other's file", async () => {
   const output = newDirectory();
   const json = `${output}/runs.json`;
   for (const other of [{ junit: json }, { history: `${output}/./runs.json` }, { output }]) {
-    const request = { options: optionsOf({ json, ...other }), patterns: [], directory: "." };
-    await expect(openRequest(request)).rejects.toThrow("give each its own file");
+    expect(() => frontendFor(optionsOf({ json, ...other }))).toThrow("give each its own file");
   }
 });

@@ -67,7 +67,7 @@ describe.runIf(has("tmux", "coreutils"))("the terminal", () => {
   });
   afterEach(() => void spawnSync("tmux", ["-L", server, "kill-server"]));
 
-  it.runIf(workersFor({ go: undefined, race: false }, usableMachine()) > 1)(
+  it.runIf(workersFor({ memoryGigabytes: 0.5 }, usableMachine()) > 1)(
     "offers all processors to simulated runs, unless -p is set or the output is piped",
     async () => {
       type(`clear; ${command} TestInitialElection2A -n 2; echo status $?`);

@@ -1,4 +1,3 @@
-import { createPaints } from "../../src/reports/paints.ts";
 import { readFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
@@ -6,12 +5,14 @@ import { completeOptions } from "../../src/options/complete.ts";
 import { runSettings } from "../../src/options/settings.ts";
 import { runLine, startLine } from "../../src/reports/json-lines.ts";
 import { NewCauses } from "../../src/reports/new-causes.ts";
+import { createPaints } from "../../src/reports/paints.ts";
 import { testLines, totalLine } from "../../src/reports/panel-lines.ts";
 import { failureLine, heartbeatLine } from "../../src/reports/progress.ts";
 import { shownRows } from "../../src/reports/shown-rows.ts";
 import { causesOfRun } from "../../src/results/cause-count.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { goalOf } from "../../src/running/goal.ts";
+import { typeScriptType } from "../../src/subjects/typescript/subject-type.ts";
 import { renderTable, summaryLine } from "../support/outputs.ts";
 import { fileOf } from "../support/rafts.ts";
 import { ending, type FakeRun, finished, someTests, testInfo } from "../support/tests.ts";
@@ -181,7 +182,7 @@ describe("JSON lines", () => {
     const { options } = completeOptions([{ values: { workers: 4 }, label: String }]);
     const session = {
       options,
-      settings: runSettings(options, undefined),
+      settings: runSettings(options, typeScriptType, undefined),
       tests: [someTests[0]!],
       seed: "00000000000000aa",
       subject: "built-in",
@@ -192,7 +193,7 @@ describe("JSON lines", () => {
     ];
     for (const each of runs) count(tally, each);
     const lines = [
-      startLine(session, { ...goalOf(options), iterations: 2 }),
+      startLine(session, { ...goalOf(options, typeScriptType), iterations: 2 }),
       ...runs.map(runLine),
       summaryLine(tally, { ...ending, wallSeconds: 1.42 }),
     ];

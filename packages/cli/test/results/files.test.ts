@@ -1,4 +1,3 @@
-import { parseLogHeader } from "../../src/sessions/replay/log-header.ts";
 import {
   chmodSync,
   existsSync,
@@ -15,6 +14,8 @@ import { runSettings } from "../../src/options/settings.ts";
 import { formatLogHeader } from "../../src/results/log-file.ts";
 import { checkWritable, directoryNameFor, LogStore } from "../../src/results/log-store.ts";
 import type { RunResult } from "../../src/results/run-result.ts";
+import { parseLogHeader } from "../../src/sessions/replay/log-header.ts";
+import { typeScriptType } from "../../src/subjects/typescript/subject-type.ts";
 import { finished } from "../support/tests.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "raft-stress-files-"));
@@ -62,7 +63,8 @@ describe("the directory of the logs", () => {
 describe("a log", () => {
   const { options } = completeOptions([]);
   const session = {
-    settings: runSettings(options, undefined),
+    settings: runSettings(options, typeScriptType, undefined),
+    type: typeScriptType,
     directory: "/somewhere",
   };
   const { result } = finished({ outcome: "fail", iteration: 31 });

@@ -22,7 +22,7 @@ async function repository() {
 it.runIf(has("git"))("finds the tested commit without rewriting the index", async () => {
   const { cwd, index } = await repository();
   const before = index();
-  const commit = () => testedCommit({ raft: undefined, kv: undefined, go: "." }, cwd, () => {});
+  const commit = () => testedCommit(cwd, () => {});
   expect(await commit()).toMatch(/^[0-9a-f]{40}$/);
   writeFileSync(join(cwd, "go.mod"), "edited");
   expect(await commit()).toMatch(/^[0-9a-f]{40}-dirty$/);

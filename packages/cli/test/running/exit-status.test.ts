@@ -1,13 +1,15 @@
 import type { CommandFact } from "@raft-stress/results/facts";
 import { expect, it } from "vitest";
+import { failureWith } from "../../../results/test/flat-failure.ts";
 import { defaultOptions } from "../../src/options/scopes.ts";
 import type { HistoryReport } from "../../src/results/history/changes.ts";
 import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
 import { exitStatus, isIncomplete, unmetRequirements } from "../../src/running/conclusion.ts";
 import { goalOf, stoppedByFailures } from "../../src/running/goal.ts";
+import { subjectTypeOf } from "../../src/subjects/choose.ts";
 import { finished, testInfo } from "../support/tests.ts";
 
-const failing = (cause: string) => ({ outcome: "fail", failure: { cause, reason: cause } });
+const failing = (cause: string) => ({ outcome: "fail", failure: failureWith({ cause }) });
 const results: Record<string, object> = {
   p: {},
   f: failing("new"),
@@ -184,7 +186,7 @@ it.each([
   ],
   [{ until: evidence }, { iterations: 2, maxFailures: 1, evidence }],
 ])("the options %j have the goal %j", (options, goal) => {
-  expect(goalOf({ ...defaultOptions, ...options })).toMatchObject(goal);
+  expect(goalOf({ ...defaultOptions, ...options }, subjectTypeOf(options))).toMatchObject(goal);
 });
 
 it("knows whether a test has reached its limit of failures", () => {

@@ -6,6 +6,7 @@ import { GrowingCapacity } from "../../src/running/growing-capacity.ts";
 import { Runner } from "../../src/running/runner.ts";
 import { inRealTimeTurn, inTurn } from "../../src/running/turns.ts";
 import { processorQuota, workersFor } from "../../src/running/usable-machine.ts";
+import { subjectTypeOf } from "../../src/subjects/choose.ts";
 import { finished, someTests } from "../support/tests.ts";
 
 const gigabyte = 1024 ** 3;
@@ -19,7 +20,8 @@ it.each([
   { go: ".", race: false, memory: 64, disk: 7, workers: 3 },
 ])("$memory GB of memory and $disk GB of disk allow $workers of 16 processors", (row) => {
   const sizes = { memoryBytes: row.memory * gigabyte, diskBytes: row.disk * gigabyte };
-  expect(workersFor(row, { processors: 16, ...sizes })).toBe(row.workers);
+  const needs = subjectTypeOf(row).virtualClock!.workerNeeds(row);
+  expect(workersFor(needs, { processors: 16, ...sizes })).toBe(row.workers);
 });
 
 it.each<[Record<string, string>, number]>([

@@ -1,5 +1,5 @@
 // Which edits make `replay --check-fix` say that a test has changed, and what else it lets pass.
-import { testsAfter } from "../../src/subjects/go/test-order/later-tests.ts";
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -10,6 +10,7 @@ import { changeOfCheck, changeOfFiles } from "../../src/sessions/replay/fix-chan
 import type { Demand } from "../../src/sessions/replay/fix-plan.ts";
 import { acceptRemaining } from "../../src/sessions/replay/fix-remains.ts";
 import { retrySettings } from "../../src/subjects/exec/retry-settings.ts";
+import { testsAfter } from "../../src/subjects/go/test-order/later-tests.ts";
 import { bug, causeOf, evidenceOf, other, pass, resultOf, times } from "../support/fix-runs.ts";
 import { project } from "../support/project.ts";
 import { testInfo } from "../support/tests.ts";

@@ -1,8 +1,8 @@
 // Whether `replay --check-fix` calls a cause gone. fix-rates.slow.test.ts tests the number of runs.
 
-import { variableHashesOf } from "../../../system/src/variables.ts";
 import { environmentHashes } from "@raft-stress/engine/run/variables";
 import { describe, expect, it } from "vitest";
+import { variableHashesOf } from "../../../system/src/variables.ts";
 import type { RunResult } from "../../src/results/run-result.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { exitStatus, unmetRequirements } from "../../src/running/conclusion.ts";

@@ -1,4 +1,5 @@
 // What counts as the tested code, and which runs form the control of a fix.
+
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
@@ -9,6 +10,8 @@ import { samplesOf } from "../../src/results/samples.ts";
 import { filesChangedSince } from "../../src/sessions/control/failed-code.ts";
 import { readStoredResults } from "../../src/sessions/replay/stored-results.ts";
 import { readPaths } from "../../src/sessions/tested-code/read-files.ts";
+import { execSubject } from "../../src/subjects/exec/subject.ts";
+import { execType } from "../../src/subjects/exec/subject-type.ts";
 import { changedVariables, variablesIn } from "../../src/subjects/process/variables.ts";
 import { logsIn, newDirectory } from "../support/command.ts";
 import { asCommand, execute } from "../support/in-process.ts";
@@ -54,7 +57,7 @@ it.runIf(has("git"))("a control travels in its directory, and has only its own c
 
   const { tally, failed } = failureIn(out);
   const request = { options: { exec: "sh t.sh" }, directory: cwd } as never;
-  expect(await filesChangedSince(tally, failed, request)).toEqual(["settings"]);
+  expect(await filesChangedSince(tally, failed, request, execType)).toEqual(["settings"]);
   writeFileSync(join(cwd, "settings"), "");
   // Failures on a busy machine are no control for runs on a calm one.
   const record = readFileSync(join(out, "runs.json"), "utf8");
@@ -119,7 +122,9 @@ it("takes variables from code, configuration and the runner, but not from prose 
     "README.md": "$C",
     ".github/workflows/ci.yml": "$D",
   };
-  const names = Object.keys(projectVariables({ exec: "$E" }, project(files), files));
+  const names = Object.keys(
+    execSubject.checkout!.variablesOf({ exec: "$E" }, project(files), files),
+  );
   expect(names.filter((name) => name.length === 1)).toEqual(["A", "B", "E"]);
   expect(names).toContain("PYTEST_ADDOPTS");
 });

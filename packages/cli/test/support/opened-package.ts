@@ -3,7 +3,9 @@
 
 import { formatSeed, parseSeed, type RunFailure, runSeed } from "@raft-stress/results";
 import { afterAll } from "vitest";
+import { flat } from "../../../results/test/flat-failure.ts";
 import { commandLineSource, completeOptions, type RawOptions } from "../../src/options/complete.ts";
+import { frontendFor } from "../../src/reporter/frontend.ts";
 import { openRequest } from "../../src/running/open-session.ts";
 import { ExplainedRuns } from "../../src/subjects/go/explained-runs.ts";
 import { openGo } from "../../src/subjects/go/go-suite.ts";
@@ -63,7 +65,8 @@ async function open(cwd: string, values: RawOptions) {
     (await asCommand({ cwd, env: { FAULT: "", BUG: "" } }, work)).result;
   const suite = await inDirectory(async () => {
     const chosen = completeOptions([commandLineSource({ go: ".", workers: "1", ...values })]);
-    return openGo(goPlugins, await openRequest({ ...chosen, patterns: [], directory: cwd }), ".");
+    const request = { ...chosen, patterns: [], directory: cwd };
+    return openGo(goPlugins, await openRequest(request, frontendFor(chosen.options)), ".");
   });
   const { runner, planOf, newRuns } = suite.goRuns!;
   const runs = newRuns();
@@ -132,14 +135,16 @@ function jobOf({ test, iteration = 0 }: Case) {
 
 /** Returns the statements and places of a failure in one line, in the order of a report. */
 function textOf(failure: RunFailure): string {
-  const { cause, headline = cause, reason, findings = [], sites = [], notes = [] } = failure;
-  const found = findings.flatMap((finding) => [
-    ...("sentence" in finding ? [finding.sentence] : []),
-    ...("facts" in finding ? finding.facts : []),
-    ...("steps" in finding ? finding.steps : []).map(
-      (step) => `${step.text} ${("place" in step && step.place) || ""}`,
-    ),
-  ]);
+  const { cause, headline = cause, reason, sites = [], notes = [] } = failure;
+  const { evidence, write, explanation, story, state } = flat(failure);
+  const parts = [{ steps: evidence ?? [] }, write && { steps: [write] }, story, explanation, state];
+  const found = parts
+    .filter((part) => part !== undefined)
+    .flatMap((part) => [
+      ...("sentence" in part ? [part.sentence] : []),
+      ...("facts" in part ? part.facts : []),
+      ...part.steps.map((step) => `${step.text} ${("place" in step && step.place) || ""}`),
+    ]);
   const places = sites.map(({ role, place, source = "" }) => `${role}: ${place} ${source}`);
   const further = failure.further?.map(textOf) ?? [];
   return [headline, reason, ...found, ...places, ...notes, ...further]

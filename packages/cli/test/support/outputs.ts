@@ -1,5 +1,5 @@
 // The outputs of a tally. Each function decides the report, and lays it out as the command does.
-import type { Paints } from "../../src/reports/paints.ts";
+
 import * as block from "../../src/reports/cause-block.ts";
 import * as causes from "../../src/reports/cause-lines.ts";
 import * as closing from "../../src/reports/closing.ts";
@@ -8,6 +8,7 @@ import * as github from "../../src/reports/github.ts";
 import * as json from "../../src/reports/json-lines.ts";
 import * as junit from "../../src/reports/junit.ts";
 import * as markdown from "../../src/reports/markdown.ts";
+import type { Paints } from "../../src/reports/paints.ts";
 import { reportOf } from "../../src/reports/report.ts";
 import * as table from "../../src/reports/table.ts";
 import { tableRows } from "../../src/reports/test-reports.ts";

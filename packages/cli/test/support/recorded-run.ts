@@ -1,10 +1,12 @@
 // Records the run of a log once, so that a test can ask it many questions without a replay.
-import { createPaints } from "../../src/reports/paints.ts";
+
 import { type Scope, wholeRun } from "@raft-stress/timeline";
 import { answer } from "../../src/debugging/answer.ts";
 import { loggedRun } from "../../src/debugging/of-log.ts";
 import type { Question } from "../../src/debugging/question.ts";
 import { completeOptions } from "../../src/options/complete.ts";
+import { frontendFor } from "../../src/reporter/frontend.ts";
+import { createPaints } from "../../src/reports/paints.ts";
 import { openRequest } from "../../src/running/open-session.ts";
 import { logRequest, readHeader } from "../../src/sessions/replay/log-request.ts";
 import { asCommand, type ExecutionOptions } from "./in-process.ts";
@@ -20,7 +22,7 @@ export async function recordRun(log: string, options: ExecutionOptions, scope: S
   const { result: timeline } = await asCommand(options, async () => {
     const header = readHeader(log);
     const request = await logRequest(header, completeOptions([], "logs"), log);
-    const open = () => openRequest({ ...request, replayedLog: log });
+    const open = () => openRequest({ ...request, replayedLog: log }, frontendFor(request.options));
     const run = await loggedRun(header, open, new AbortController().signal);
     try {
       return await run.record(scope);

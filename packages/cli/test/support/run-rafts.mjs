@@ -1,5 +1,5 @@
 // The worker thread of `runAll` in rafts.ts.
-import { loadEngine } from "../../dist/bundles.js";
+import { loadEngine } from "../../dist/subjects/typescript/workers/engine.js";
 import { loadSubject } from "../../dist/subjects/typescript/workers/subject.js";
 
 const engine = loadEngine();

@@ -1,6 +1,6 @@
-import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { join } from "node:path";
 import type { RunSettings } from "@raft-stress/harness";
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { bundle, RaftThread } from "../../testing/raft-thread.mjs";
 import { project } from "./project.ts";
 import { jobsOf } from "./rafts.ts";

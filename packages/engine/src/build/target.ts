@@ -1,5 +1,4 @@
-import type { CodeBlock } from "@raft-stress/results";
-import type { SimulationIdentity } from "@raft-stress/results";
+import type { CodeBlock, SimulationIdentity } from "@raft-stress/results";
 import type { GoSettings } from "./go-tool.ts";
 import type { Overlay } from "./overlay.ts";
 

@@ -1,7 +1,8 @@
 // Asks Git about the user's files, without writing to the repository.
-import { repositoryVariables } from "@raft-stress/system/variables";
+
 import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
+import { repositoryVariables } from "@raft-stress/system/variables";
 
 export const withoutRepository = Object.fromEntries(
   repositoryVariables.map((name) => [name, undefined]),

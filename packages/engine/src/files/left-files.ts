@@ -1,5 +1,5 @@
-import type { LeftFile } from "@raft-stress/system/files";
 import { chmodSync, lstatSync, readdirSync, readFileSync } from "node:fs";
+import type { LeftFile } from "@raft-stress/system/files";
 import { type Created, hasStamp, type PathTree } from "./changes.ts";
 import type { RunLayout } from "./layout.ts";
 import { unlessUnreadable } from "./paths.ts";

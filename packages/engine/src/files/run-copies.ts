@@ -1,7 +1,7 @@
 // Gives each run of a package its copy of the user's files, on both engines and in real time.
 
-import type { LeftFile } from "@raft-stress/system/files";
 import { posix } from "node:path";
+import type { LeftFile } from "@raft-stress/system/files";
 import { CopyPool } from "./copy-pool.ts";
 import { DiscardedChanges } from "./discarded.ts";
 import { type DirectoryEntry, directoryEntry, type TreeEntry } from "./entries.ts";

@@ -1,8 +1,8 @@
-import type { EnvVariables } from "@raft-stress/system/variables";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { constants } from "node:os";
 import type { MessagePort } from "node:worker_threads";
 import { sendSignal } from "@raft-stress/system/processes";
+import type { EnvVariables } from "@raft-stress/system/variables";
 import { type FileUse, FileUses } from "../files/file-uses.ts";
 import { type RunLayout, sourcePrefix } from "../files/layout.ts";
 import { contains } from "../files/paths.ts";

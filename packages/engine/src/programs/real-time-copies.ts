@@ -1,8 +1,8 @@
 // Runs in real time get copies of the files too. Unlike `go test`, raft-stress runs a test beside
 // itself, and may kill it before it has put a fixture back.
 
-import type { LeftFile } from "@raft-stress/system/files";
 import { basename, join } from "node:path";
+import type { LeftFile } from "@raft-stress/system/files";
 import { withSlashes } from "@raft-stress/system/paths";
 import { buildArguments, flagsOf } from "../build/flags.ts";
 import { goSettings } from "../build/go-tool.ts";

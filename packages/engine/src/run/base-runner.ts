@@ -1,7 +1,6 @@
-import type { EnvVariables } from "@raft-stress/system/variables";
-import { userVariables } from "@raft-stress/system/variables";
-import { variableHashesOf } from "@raft-stress/system/variables";
 import { join } from "node:path";
+import type { EnvVariables } from "@raft-stress/system/variables";
+import { userVariables, variableHashesOf } from "@raft-stress/system/variables";
 import { runArguments } from "../arguments.ts";
 import { directoryEntry, type TreeEntry } from "../files/entries.ts";
 import { type RunLayout, runLayoutOf } from "../files/layout.ts";

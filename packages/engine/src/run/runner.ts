@@ -1,6 +1,5 @@
-import type { EnvVariables } from "@raft-stress/system/variables";
-import type { VariableHashes } from "@raft-stress/system/variables";
 import type { LeftFile } from "@raft-stress/system/files";
+import type { EnvVariables, VariableHashes } from "@raft-stress/system/variables";
 import type { Instrument } from "../build/instrumentation.ts";
 import type { TestBinary } from "../build/target.ts";
 import type { Lookups } from "../files/file-uses.ts";

@@ -1,8 +1,6 @@
-import { encodeLines } from "@raft-stress/results/variation";
-import { parseSlowLines } from "@raft-stress/results/variation";
-import type { SlowLine } from "@raft-stress/results/variation";
-import { withChosenVisit } from "@raft-stress/results/variation";
 import { createHash } from "node:crypto";
+import type { SlowLine } from "@raft-stress/results/variation";
+import { encodeLines, parseSlowLines, withChosenVisit } from "@raft-stress/results/variation";
 import { encodeChoices, watchLevelOf } from "./choices.ts";
 import { anyTimeOfDay, timeIn } from "./start-time.ts";
 import {

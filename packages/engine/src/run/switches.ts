@@ -1,8 +1,8 @@
 // Parses a run's reports of its switches (preemptions); see runtime/library/runtime/switches.go.
-import type { SwitchedLine } from "@raft-stress/results/variation";
-import type { Line } from "@raft-stress/results/variation";
-import { phases } from "@raft-stress/results/variation";
+
 import { basename } from "node:path";
+import type { Line, SwitchedLine } from "@raft-stress/results/variation";
+import { phases } from "@raft-stress/results/variation";
 import { type ChoiceProbe, choiceKindOf, type ListedChoice } from "./choices.ts";
 
 /** Limits which of a schedule's preemptions take place in a run, and can request a list of them. */

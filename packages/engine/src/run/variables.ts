@@ -1,10 +1,7 @@
 // Passes the user's environment variables to runs; see runtime/library/syscall/variables.go.
 
-import type { EnvVariables } from "@raft-stress/system/variables";
-import { runtimeVariables } from "@raft-stress/system/variables";
-import type { VariableHashes } from "@raft-stress/system/variables";
-import { userVariables } from "@raft-stress/system/variables";
-import { variableHashesOf } from "@raft-stress/system/variables";
+import type { EnvVariables, VariableHashes } from "@raft-stress/system/variables";
+import { runtimeVariables, userVariables, variableHashesOf } from "@raft-stress/system/variables";
 
 /** Returns the environment that makes a run query the host for the user's variables. */
 export function inheritedEnvironment(variables: EnvVariables): EnvVariables {

@@ -15,12 +15,16 @@ import {
 } from "@raft-stress/go/explain";
 import { type ExecutionRecord, parseRecords } from "@raft-stress/go/recorder";
 import {
-  findingOf,
+  hangOf,
+  invariantOf,
+  isHang,
+  isViolation,
   leadAt,
   type RunFailure,
   type ShownEvent,
+  symptomOf,
   type TimedVerdict,
-  violationSteps,
+  type WrongDelivery,
 } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
 import type { LabFindings } from "../findings.ts";
@@ -49,7 +53,7 @@ export function explainFailure(
   const processes = goroutinesOf(run.stacks ?? output);
   const labels = processes.flat().flatMap(({ server }) => (server ? [server] : []));
   // A run continues briefly after a violation, so ignore the later records.
-  const last = failure.kind === "violation" ? violationSteps(failure).at(-1)?.event : undefined;
+  const last = invariantOf(failure)?.evidence.at(-1)?.event;
   const all = parseRecords(run.notes).filter(({ event }) => !last || event < last);
   const crash = crashIn(output, failure.kind === "panic");
   const crashed =
@@ -58,12 +62,11 @@ export function explainFailure(
   const records = all.filter(
     ({ server }) => !server?.isKilled || isDeepStrictEqual(server, crashed),
   );
-  const hangs = failure.kind === "timeout" || failure.kind === "deadlock";
-  const endMs = run.entries?.at(-1)?.atMs ?? (hangs ? run.virtualMs : 0);
+  const endMs = run.entries?.at(-1)?.atMs ?? (isHang(failure) ? run.virtualMs : 0);
   const evidence = {
     failure,
-    run: new RecordedRun(records, labels, endMs, failure.hang?.sinceMs),
-    stacksAtMs: failure.hang && 1000 * verdict.seconds,
+    run: new RecordedRun(records, labels, endMs, hangOf(failure)?.sinceMs),
+    stacksAtMs: hangOf(failure) && 1000 * verdict.seconds,
     entries: run.entries ?? [],
     layout: run.layout,
     endpoints: run.endpoints,
@@ -82,8 +85,8 @@ function addExplanation(
 ): RunFailure {
   const { run, failure } = evidence;
   const observed = cluesFor(category, evidence);
-  const traced = observed.isBlocked ? undefined : findingOf(failure, "explanation");
-  const label = traced || failure.kind === "violation" ? labelOf(evidence, 0) : undefined;
+  const traced = observed.isBlocked ? undefined : failure.findings.explanation;
+  const label = traced || isViolation(failure) ? labelOf(evidence, 0) : undefined;
   run.namedGroup = label && groupOf(label);
   const isInvolved = ({ server }: ExecutionRecord) =>
     observed.shown?.some(({ record }) => isSameServer(record.server, server)) ?? false;
@@ -96,12 +99,10 @@ function addExplanation(
   const lock = mayBeBlocked ? heldLock(evidence, findings) : undefined;
   const facts = [...(lock ? [lock] : []), ...findings].flatMap((it) => factsOf(run, it));
   const group = label && run.hasGroups ? groupOf(label) : undefined;
-  const delivery =
-    failure.symptom?.kind === "applyOrder"
-      ? deliveryOf(observed, 0)
-      : failure.plan && failure.kind === "failed"
-        ? deliveryOf(observed, run.endMs - 1000)
-        : undefined;
+  const isRejected = failure.context.plan && failure.kind === "failed";
+  const isOutOfOrder = symptomOf(failure)?.kind === "applyOrder";
+  const sinceMs = isOutOfOrder ? 0 : isRejected ? run.endMs - 1000 : Infinity;
+  const delivery = deliveryOf(observed, sinceMs);
   const chosen = { facts, steps, leads, story: told?.story, traced, group, delivery };
   return withExplanation(failure, category, output, chosen);
 }
@@ -109,7 +110,7 @@ function addExplanation(
 /**
  * If an ApplyMsg is wrong, the receiver is not at fault, so a debugger stops where Raft sent it.
  */
-function deliveryOf({ shown = [] }: Clues, sinceMs: number): RunFailure["delivery"] {
+function deliveryOf({ shown = [] }: Clues, sinceMs: number): WrongDelivery | undefined {
   const record = shown.at(-1)?.record;
   const frame = record?.kind === "offer" && record.atMs > sinceMs && frameOf(record);
   return frame ? { event: record.event, goroutine: record.goroutine, ...frame } : undefined;

@@ -1,16 +1,18 @@
 // Checks Raft's invariants on the states that the servers of a run have reported.
 
-import type { StateFailure, StateReports } from "@raft-stress/go/raft";
 import {
   CheckPass,
   gapTexts,
   type PassSettings,
   reasonsOff,
+  type StateFailure,
   type StateGaps,
+  type StateReports,
 } from "@raft-stress/go/raft";
 import { parseSteps } from "@raft-stress/plans";
+import type { RunFailure } from "@raft-stress/results";
 import type { EventSequence } from "../event-sequence.ts";
-import type { ClusterFailure } from "../failure.ts";
+import type { FailureHints } from "../failure.ts";
 import type { RaftRun, RaftRunChecks } from "../libraries/raft-run.ts";
 import type { ServiceLog } from "../service-log.ts";
 import { clusterLanguage } from "../steps.ts";
@@ -28,8 +30,9 @@ function gapsOfPlan(plan: string): StateGaps {
   return {};
 }
 
-function withSuspectDisk({ isByRestart, ...failure }: StateFailure): ClusterFailure {
-  return { ...failure, suspectDisks: isByRestart ? [{ server: failure.server!, sinceMs: 0 }] : [] };
+function withSuspectDisk({ isByRestart, ...failure }: StateFailure): RunFailure & FailureHints {
+  const suspectDisks = isByRestart ? [{ server: failure.context.server!, sinceMs: 0 }] : [];
+  return { ...failure, suspectDisks };
 }
 
 /** Checks the reports of one run as they arrive, and once more if its events are to be shown. */

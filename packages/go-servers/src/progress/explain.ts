@@ -3,7 +3,6 @@ import { linesLoggedAt, loggedStep } from "@raft-stress/checks/explain";
 import { functionOf, siteOf } from "@raft-stress/go/diagnose";
 import { type EventNumbering, eventAt as numberOf } from "@raft-stress/go/recorder";
 import {
-  findingOf,
   type LeadBasis,
   leadAt,
   type RunFailure,
@@ -11,6 +10,8 @@ import {
   shownPath,
   withFindings,
   withLeads,
+  withNotes,
+  withObserved,
 } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import type { BlockedLoop } from "../blocked-loops.ts";
@@ -64,7 +65,7 @@ export function withLostProgress(
 ): RunFailure & FailureHints {
   const entries = run.sequence.recording?.entries;
   // The story of an operation that was applied, but not answered, is more exact.
-  if (clues === undefined || entries === undefined || findingOf(failure, "story")) return failure;
+  if (clues === undefined || entries === undefined || failure.findings.story) return failure;
   const stall = stallOf(run, entries);
   const loop = clues.loops.find(({ server }) => server === stall?.server) ?? clues.loops[0];
   const inLoop = loop && loopStep(loop, entries);
@@ -96,19 +97,12 @@ export function withLostProgress(
   const hasCode =
     blocked === undefined &&
     (inLoop !== undefined || (stall.hasCode ?? inCode?.place !== undefined));
-  const explained = withFindings(failure, {
-    kind: "explanation",
-    sentence: stall.sentence,
-    facts: [],
-    steps: steps.sort(byTime),
-  });
-  const notes = [...clues.pileUps, ...(failure.notes ?? [])];
+  const explanation = { sentence: stall.sentence, facts: [], steps: steps.sort(byTime) };
+  const explained = withNotes(withFindings(failure, { explanation }), clues.pileUps, "first");
   return {
-    ...withLeadsAt(explained, "progress", [first, inLoop]),
-    ...(notes.length > 0 && { notes }),
+    ...withLeadsAt(withObserved(explained, { hasCode }), "progress", [first, inLoop]),
     // A site with a `wait` is on the path from a blocked goroutine.
     sites: (failure.sites ?? []).filter(({ place, wait }) => wait || !idlePlaces.includes(place)),
-    observed: { ...failure.observed, hasCode },
   };
 }
 
@@ -121,7 +115,7 @@ function withoutStall(
 ): RunFailure {
   const shown = withLeadsAt(failure, "dependence", [inLoop, last]);
   if (inLoop === undefined) return withLeadsAt(shown, "progress", [clue]);
-  return { ...shown, observed: { ...failure.observed, hasCode: true } };
+  return withObserved(shown, { hasCode: true });
 }
 
 function withLeadsAt(

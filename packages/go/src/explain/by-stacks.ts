@@ -1,6 +1,8 @@
 // Explains the failure of any test from its output and its stacks. It needs no execution records.
+
 import type { RunEnd } from "@raft-stress/engine/run/runner";
 import type { TimedVerdict } from "@raft-stress/results";
+import { isHang } from "@raft-stress/results";
 import { ownFrames } from "../verdict/frames.ts";
 import { crashIn, goroutinesOf } from "../verdict/processes.ts";
 import { categorize, type FailureCategory, isStall } from "./categories.ts";
@@ -17,8 +19,7 @@ export function explainByStacks(
 ): TimedVerdict {
   const { failure } = verdict;
   if (failure === undefined || failure.kind === "race") return verdict;
-  const hangs = failure.kind === "timeout" || failure.kind === "deadlock";
-  const run = new RecordedRun([], [], hangs ? virtualMs : 0);
+  const run = new RecordedRun([], [], isHang(failure) ? virtualMs : 0);
   const evidence = { failure, run, processes: goroutinesOf(stacks ?? output) };
   const category = categorize(failure, output);
   const stuck = relevantWaits(category, evidence, output);

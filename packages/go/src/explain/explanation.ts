@@ -1,6 +1,16 @@
 // Adds what an explainer has chosen to a failure.
+
 import type { ToldStory } from "@raft-stress/checks/operations";
-import { type Lead, type RunFailure, type ShownEvent, withFindings } from "@raft-stress/results";
+import type { WrongDelivery } from "@raft-stress/results";
+import {
+  invariantOf,
+  type Lead,
+  type RunFailure,
+  type ShownEvent,
+  symptomOf,
+  withFindings,
+  withObserved,
+} from "@raft-stress/results";
 import { isTesterFile } from "../verdict/tester-files.ts";
 import { type FailureCategory, isStall } from "./categories.ts";
 
@@ -13,7 +23,7 @@ interface Chosen {
   readonly traced?: { readonly sentence: string; readonly facts: readonly string[] } | undefined;
   /** The group of servers that has failed, if there are several. */
   readonly group?: string | undefined;
-  readonly delivery?: RunFailure["delivery"];
+  readonly delivery?: WrongDelivery | undefined;
 }
 
 export function withExplanation(
@@ -23,27 +33,23 @@ export function withExplanation(
   { facts: found, steps, leads = [], story, traced, group, delivery }: Chosen,
 ): RunFailure {
   const facts = [...found, ...new Set(output.match(/^labgob error: .*/gm))];
-  const observed = failure.observed && {
-    ...failure.observed,
-    // If a request or a goroutine is stuck, its own events say more than the servers' states.
-    isStall:
-      isStall(category) &&
-      !failure.symptom &&
-      (category.kind === "noProgress" || !(steps.find((it) => !it.isLogged) ?? story)),
-  };
-  const annotated = withFindings(
-    { ...failure, ...(observed && { observed }) },
-    story && { kind: "story", ...story },
-  );
+  // If a request or a goroutine is stuck, its own events say more than the servers' states.
+  const hasOwnEvents =
+    category.kind !== "noProgress" && (steps.some((it) => !it.isLogged) || story);
+  const observed = { isStall: isStall(category) && !symptomOf(failure) && !hasOwnEvents };
+  const annotated = withFindings(failure.observed ? withObserved(failure, observed) : failure, {
+    story,
+  });
   if (facts.length + steps.length === 0 && !story) return annotated;
-  const { place: reported, ...rest } = annotated;
-  const [headline, ...others] = failure.statements ?? [failure.reason];
+  const [headline, ...others] = invariantOf(failure)?.statements ?? [failure.reason];
   const known = traced ?? { sentence: headline!, facts: others };
-  const place = !isTesterFile(reported?.split(":")[0] ?? "") && reported;
   const sentence = (group === undefined ? "" : `In ${group}, `) + known.sentence;
-  return withFindings(
-    { ...rest, ...(place && { place }), ...(delivery && { delivery }) },
-    { kind: "explanation", sentence, facts: [...new Set([...facts, ...known.facts])], steps },
-    { kind: "leads", leads },
-  );
+  const explanation = { sentence, facts: [...new Set([...facts, ...known.facts])], steps };
+  return withFindings(withoutTesterPlace(annotated), { explanation, leads, delivery });
+}
+
+function withoutTesterPlace(failure: RunFailure): RunFailure {
+  if (failure.kind !== "invariant") return failure;
+  const isInTester = isTesterFile(failure.place?.split(":")[0] ?? "");
+  return isInTester ? { ...failure, place: undefined } : failure;
 }

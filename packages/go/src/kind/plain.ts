@@ -5,6 +5,7 @@ import {
 } from "@raft-stress/engine/build/instrumentation";
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { ScheduleProfile } from "@raft-stress/engine/run/schedule";
+import { withDescription } from "@raft-stress/results";
 import { helperFiles } from "../hook-sources.ts";
 import { plainCluster } from "../raft/observer/test-cluster.ts";
 import { isFrameNote, isStateNote } from "../raft/observer/test-reports.ts";
@@ -74,7 +75,9 @@ function plainReader(request: ReadRequest, known: PackageFacts): RunReader<KindF
         ...findings,
         checkCounts: checkCountsWith(findings),
         verdict:
-          failure && isRepeatable ? { ...verdict, failure: { ...failure, observed } } : verdict,
+          failure && isRepeatable
+            ? { ...verdict, failure: withDescription(failure, { observed }) }
+            : verdict,
         ...(run.lastEvent !== undefined && { events: run.lastEvent }),
         timeline: timeline?.finish(run, output, failure),
         branches: branches?.trace(failure, run.virtualMs),

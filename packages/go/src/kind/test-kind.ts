@@ -1,4 +1,3 @@
-import type { EnvVariables } from "@raft-stress/system/variables";
 import type { ReplicaComparison } from "@raft-stress/checks/replicas";
 import type { Build, Instrumentation } from "@raft-stress/engine/build/instrumentation";
 import type { RunReader } from "@raft-stress/engine/run/reader";
@@ -12,6 +11,7 @@ import type {
   RunFailure,
   Verdict,
 } from "@raft-stress/results";
+import type { EnvVariables } from "@raft-stress/system/variables";
 import type {
   RaftLayout,
   Scope,

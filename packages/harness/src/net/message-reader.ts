@@ -1,7 +1,7 @@
-import type { UnreadableMessage } from "@raft-stress/results";
 import { inspect } from "node:util";
 import { isReply } from "@raft-stress/checks/invariants";
 import type { Raft, RaftMessage, RaftRequest } from "@raft-stress/raft/api";
+import type { UnreadableMessage } from "@raft-stress/results";
 import { showValue } from "@raft-stress/timeline/trace-packet";
 import { ImplementationError } from "../sim/errors.ts";
 import { type HttpRequest, type HttpResponse, httpMethod } from "../sim/host-network.ts";

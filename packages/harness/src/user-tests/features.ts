@@ -1,6 +1,7 @@
 // The parts of the API that need an optional method of the Raft.
-import type { OptionalMethod } from "@raft-stress/results";
+
 import type { Feature } from "@raft-stress/raft/test";
+import type { OptionalMethod } from "@raft-stress/results";
 import { SnapshotApplier } from "../cluster/appliers.ts";
 import { livenessBoundMs } from "../scenarios/beyond/liveness.ts";
 import { isUsable } from "../scenarios/lab/lab-test.ts";

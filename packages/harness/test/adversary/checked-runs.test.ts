@@ -1,5 +1,6 @@
-import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
+import { invariantOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { fixedLeader, silent } from "../support/fixed-leader.ts";
 import { identity, run } from "../support/runs.ts";
 
@@ -65,7 +66,7 @@ describe("a run with adversarial scheduling", () => {
       });
       expect([
         outcome,
-        failure?.property !== undefined || /different commands/.test(failure!.cause),
+        invariantOf(failure)?.property !== undefined || /different commands/.test(failure!.cause),
       ]).toEqual(["fail", true]);
     }
   });

@@ -1,6 +1,6 @@
-import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import type { KvModule } from "@raft-stress/kv/api";
 import type { MakeRaft } from "@raft-stress/raft/api";
+import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { runIteration } from "../../src/run.ts";
 import type { RunSettings } from "../../src/run-types.ts";
 

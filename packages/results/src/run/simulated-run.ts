@@ -1,11 +1,11 @@
 // The input and the result of a run of a TypeScript Raft. Plain data, since both pass between
 // threads. The results of other subjects have some of these fields.
-import type { Job } from "../seeds/seed.ts";
-import type { Outcome } from "../failure/run-failure.ts";
-import type { RequiredCount } from "../failure/required-events.ts";
-import type { Failure } from "../failure/run-failure.ts";
+
 import type { TraceEntry } from "@raft-stress/timeline";
 import type { TraceLevel } from "@raft-stress/timeline/trace";
+import type { RequiredCount } from "../failure/required-events.ts";
+import type { Failure, Outcome } from "../failure/run-failure.ts";
+import type { Job } from "../seeds/seed.ts";
 
 export type ClockKind = "virtual" | "real";
 

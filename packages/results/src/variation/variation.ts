@@ -1,4 +1,3 @@
-
 /** Which tests run in the process of a plain test, and how often. */
 export interface TestOrder {
   /** The tests, separated by commas. The run's own test follows them, unless it is among them. */

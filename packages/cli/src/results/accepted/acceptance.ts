@@ -1,8 +1,9 @@
 // Decides which failures of a command are accepted.
-import type { CodePaths } from "../../settings/subject-type.ts";
+
 import { existsSync } from "node:fs";
 import { FingerprintIndex } from "@raft-stress/results";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
+import type { CodePaths } from "../../settings/subject-type.ts";
 import { occurrenceOf } from "../occurrence.ts";
 import { formatPercent } from "../statistics.ts";
 import { type CauseCount, rowsOf, type Tally, type TestTally } from "../tally.ts";

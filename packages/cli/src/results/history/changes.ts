@@ -1,8 +1,8 @@
-import { markUnwritten } from "../../terminal/unwritten-files.ts";
 import { pluralise, SeenCauses } from "@raft-stress/results";
 import type { HistoryEntry } from "@raft-stress/results/stored";
 import { addTo, groupBy } from "@raft-stress/system/groups";
 import { shortCommit } from "../../terminal/text.ts";
+import { markUnwritten } from "../../terminal/unwritten-files.ts";
 import { type Counts, pValueOfRise } from "../significance.ts";
 import { formatPercent } from "../statistics.ts";
 import { reportedCauses, rowsOf, type Tally } from "../tally.ts";

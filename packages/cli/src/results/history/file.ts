@@ -1,5 +1,3 @@
-import type { SubjectType } from "../../settings/subject-type.ts";
-import type { Settings } from "../../settings/settings.ts";
 import { appendFileSync, existsSync, truncateSync } from "node:fs";
 import { dirname } from "node:path";
 import {
@@ -12,6 +10,8 @@ import { attempt } from "@raft-stress/system/attempt";
 import { readPart, tailOf } from "@raft-stress/system/file-parts";
 import { isDirectory, statOf } from "@raft-stress/system/files";
 import { execa } from "execa";
+import type { Settings } from "../../settings/settings.ts";
+import type { SubjectType } from "../../settings/subject-type.ts";
 import { makeDirectory } from "../../terminal/directory.ts";
 import { errorReason, UserError } from "../../terminal/exit-codes.ts";
 import { withoutRepository } from "../../terminal/git.ts";

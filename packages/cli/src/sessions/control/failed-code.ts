@@ -1,11 +1,11 @@
 // Records which code and settings a test has failed with. Only hashes are kept.
-import type { SubjectType } from "../../settings/subject-type.ts";
-import { ownVersion } from "../../installation.ts";
+
 import { join, relative, resolve } from "node:path";
 import type { FactOf } from "@raft-stress/results/facts";
 import { statOf } from "@raft-stress/system/files";
 import { hexHash } from "@raft-stress/system/hash";
 import { withSlashes } from "@raft-stress/system/paths";
+import { ownVersion } from "../../installation.ts";
 import type { FailedTest } from "../../results/control.ts";
 import { readResults } from "../../results/runs-record.ts";
 import { addedTallies, extendedDirectory, failedCodeOf } from "../../results/samples.ts";
@@ -13,6 +13,7 @@ import { mergeTallies, type Tally, tallyOf } from "../../results/tally.ts";
 import { differingKeys, fileList, type Hashes } from "../../results/tested-files.ts";
 import type { Command } from "../../running/command.ts";
 import type { SessionRequest } from "../../running/request.ts";
+import type { SubjectType } from "../../settings/subject-type.ts";
 import { hasCodeName } from "../../subjects/process/sources.ts";
 import { changedVariables } from "../../subjects/process/variables.ts";
 import { listProject, outputsOf, without } from "../tested-code/project.ts";

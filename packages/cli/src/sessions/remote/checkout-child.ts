@@ -1,9 +1,10 @@
 // The main module of the process in which a worker runs --go or --exec for one `serve` command. It
 // is a separate process because explaining a failure can block for seconds, during which the worker
 // must keep renewing its locks in Redis.
-import { subjectFor } from "../../subjects/choose.ts";
-import { frontendFor } from "../../reporter/frontend.ts";
+
 import { dirname } from "node:path";
+import { frontendFor } from "../../reporter/frontend.ts";
+import { subjectFor } from "../../subjects/choose.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import type { FromCheckout, ToCheckout } from "./checkout.ts";
 import { CheckoutRuns } from "./checkout-runs.ts";

@@ -1,9 +1,8 @@
-import type { CodeBlock } from "@raft-stress/results";
-import type { Frontend } from "../../running/frontend.ts";
-import { traitsOf } from "./subject.ts";
 import { join } from "node:path";
+import type { CodeBlock } from "@raft-stress/results";
 import { formatSeed, type Job, parseSeed } from "@raft-stress/results";
 import type { RunResult } from "../../results/run-result.ts";
+import type { Frontend } from "../../running/frontend.ts";
 import { openRequest, openSession } from "../../running/open-session.ts";
 import type { Session, SessionRequest } from "../../running/request.ts";
 import type { Checkout, TestSubject } from "../../running/subject.ts";
@@ -16,7 +15,7 @@ import { namesOf } from "../../terminal/text.ts";
 import type { WorkerAssignment, WorkerProgress } from "./checkout.ts";
 import { pack, type SentResult, type Unit, type UnitEnd, type UnitResults } from "./protocol.ts";
 import { readFiles } from "./run-files.ts";
-import { checkSources, checkTraits, simulationsOf, withShared } from "./subject.ts";
+import { checkSources, checkTraits, simulationsOf, traitsOf, withShared } from "./subject.ts";
 
 /**
  * A unit ends early after this many real milliseconds or bytes. `serve` resends the remaining jobs.
@@ -57,7 +56,9 @@ export class CheckoutRuns {
     const request = await requestFor(checkout, own, local, served.patterns);
     const options = { ...withShared(own.options, served.options), before: undefined };
     const { packageNames } = served;
-    const suite = await openSuite(await openRequest({ ...request, options, packageNames }, frontend));
+    const suite = await openSuite(
+      await openRequest({ ...request, options, packageNames }, frontend),
+    );
     this.#suite = suite;
     const available = await suite.select();
     const missing = tests.filter(({ name }) => !available.some((test) => test.name === name));

@@ -1,6 +1,6 @@
-import { builtFile } from "../../installation.ts";
 import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { builtFile } from "../../installation.ts";
 import type { TestInfo } from "../../jobs/select.ts";
 import type { CurrentRun } from "../../running/executor.ts";
 import type { SessionRequest } from "../../running/request.ts";

@@ -1,13 +1,13 @@
-import type { SubjectType } from "../../settings/subject-type.ts";
-import { ownVersion } from "../../installation.ts";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { hexHash } from "@raft-stress/system/hash";
 import { engineCode } from "../../bundles.ts";
+import { ownVersion } from "../../installation.ts";
 import type { TestInfo } from "../../jobs/select.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { BatchResults, CurrentRun } from "../../running/executor.ts";
+import type { SubjectType } from "../../settings/subject-type.ts";
 import type { WorkerSetup } from "../../subjects/typescript/workers/task.ts";
 import type { SentFiles } from "./run-files.ts";
 import type { ServedSubject } from "./subject.ts";

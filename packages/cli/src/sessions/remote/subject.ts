@@ -1,13 +1,13 @@
 // How `serve` describes the subject of --go or --exec, and how a worker compares it with its own. A
 // worker runs only what its own command line names. From `serve` it takes only Go test names,
 // seeds, and the options in `sharedOptions`, none of which names a program or a file.
-import { flagOf } from "../../options/table.ts";
-import type { OptionName } from "../../options/table.ts";
+
 import type { TestInfo } from "../../jobs/select.ts";
 import { formatOptions } from "../../options/invocation.ts";
 import { namesWithRole, pickOptions, settingsOf } from "../../options/scopes.ts";
 import { shellWord } from "../../options/shell.ts";
-import { longName, type Options, optionTable } from "../../options/table.ts";
+import type { OptionName } from "../../options/table.ts";
+import { flagOf, longName, type Options, optionTable } from "../../options/table.ts";
 import { differingKeys, fileList } from "../../results/tested-files.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Sources, TestSubject, Traits } from "../../running/subject.ts";

@@ -1,12 +1,13 @@
 // --commit: runs `logs` or `replay` in a temporary copy of a commit.
-import { codeOf } from "../../subjects/choose.ts";
-import type { ChosenOptions } from "../../settings/chosen.ts";
+
 import { relative, resolve } from "node:path";
 import { isBelow } from "@raft-stress/system/paths";
 import { programCommand } from "../../options/invocation.ts";
 import type { Options } from "../../options/table.ts";
 import type { LogHeader } from "../../results/log-file.ts";
 import { directoryNameFor } from "../../results/log-store.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
+import { codeOf } from "../../subjects/choose.ts";
 import { enterCopy, leaveCopy, testedPath } from "../../terminal/commit-copy.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { watchForInterrupts } from "../../terminal/interrupt.ts";

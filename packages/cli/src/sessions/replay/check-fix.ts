@@ -1,6 +1,5 @@
 // `replay --check-fix`: repeats stored failures, and says for each cause whether it is gone.
-import type { RunRequest } from "../run-tests.ts";
-import type { ChosenOptions } from "../../settings/chosen.ts";
+
 import { existsSync, realpathSync } from "node:fs";
 import { hexHash } from "@raft-stress/system/hash";
 import { forCommand } from "../../options/applicable.ts";
@@ -8,7 +7,9 @@ import type { Options } from "../../options/table.ts";
 import { checkFixCommand } from "../../reports/fix-command.ts";
 import { realTimeWorkers } from "../../results/samples.ts";
 import type { SessionRequest } from "../../running/request.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
+import type { RunRequest } from "../run-tests.ts";
 import { planFixCheck } from "./fix-plan.ts";
 import { FixSuite } from "./fix-suite.ts";
 import { latestFailures, readStoredResults, type StoredResults } from "./stored-results.ts";

@@ -1,15 +1,15 @@
 // Compares a run with the one in a log.
 
-import type { SimulationIdentity } from "@raft-stress/results";
-import { variableHashesOf } from "@raft-stress/system/variables";
-import { subjectTypeOf } from "../../subjects/choose.ts";
-import { ownVersion } from "../../installation.ts";
 import { basename } from "node:path";
 import { environmentHashes } from "@raft-stress/engine/run/variables";
+import type { SimulationIdentity } from "@raft-stress/results";
 import { isSameMessage, storedCauses } from "@raft-stress/results";
 import type { FactOf } from "@raft-stress/results/facts";
+import { variableHashesOf } from "@raft-stress/system/variables";
+import { ownVersion } from "../../installation.ts";
 import { type LogHeader, type LogOrigin, outputHashOf } from "../../results/log-file.ts";
 import type { RunFinished, RunResult } from "../../results/run-result.ts";
+import { subjectTypeOf } from "../../subjects/choose.ts";
 import { changedVariables } from "../../subjects/process/variables.ts";
 
 type TestedVersion = Omit<LogOrigin, "options">;

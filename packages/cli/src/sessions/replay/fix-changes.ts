@@ -1,5 +1,5 @@
 // Tells whether the test that passes now is the one that failed.
-import { codeOf } from "../../subjects/choose.ts";
+
 import { resolve } from "node:path";
 import { isAtAnchor, locationsOf } from "@raft-stress/results";
 import { readOrEmpty } from "@raft-stress/system/files";
@@ -16,6 +16,7 @@ import {
 import { isTestFile } from "../../results/fingerprint/check-lines.ts";
 import { Project } from "../../results/fingerprint/project.ts";
 import { fileList } from "../../results/tested-files.ts";
+import { codeOf } from "../../subjects/choose.ts";
 import { hasCodeName } from "../../subjects/process/sources.ts";
 import type { Demand } from "./fix-plan.ts";
 

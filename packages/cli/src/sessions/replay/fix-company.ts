@@ -1,8 +1,9 @@
 // Chooses the Go tests that share the process of a failed test when its fix is checked.
-import type { Subject } from "../../running/subject.ts";
+
 import { hasCompany } from "../../results/cause-count.ts";
 import type { FailedTest } from "../../results/control.ts";
 import type { LogHeader } from "../../results/log-file.ts";
+import type { Subject } from "../../running/subject.ts";
 import type { StoredResults } from "./stored-results.ts";
 
 /**

@@ -1,10 +1,11 @@
 // Decides which evidence a cause needs, and which runs come next.
-import type { RateClaim } from "../../settings/settings.ts";
+
 import { groupBy } from "@raft-stress/system/groups";
 import { runsToShowGone } from "../../results/control.ts";
 import { strengthOf } from "../../results/deciding-tests.ts";
 import { runsNeeded } from "../../results/statistics.ts";
 import { isLab } from "../../results/tally.ts";
+import type { RateClaim } from "../../settings/settings.ts";
 import type { FixEvidence } from "./fix-evidence.ts";
 import { type FixRow, type SoughtCause, seriesKinds } from "./fix-plan.ts";
 

@@ -1,7 +1,8 @@
 // Orders the causes of a check, so that the verdict which the user waits for comes first.
+
 import { resolve } from "node:path";
 import { readLines } from "@raft-stress/system/files";
-import { failureOf } from "../../reports/shown-cause.ts";
+import { failureOf } from "../../results/cause-failure.ts";
 import type { SoughtCause } from "./fix-plan.ts";
 
 /**

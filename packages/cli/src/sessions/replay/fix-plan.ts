@@ -1,10 +1,8 @@
 // Derives from stored results the runs that show whether their causes are gone.
 
-import { variationOf } from "@raft-stress/results/variation";
-import { subjectTypeOf } from "../../subjects/choose.ts";
-import { ownVersion } from "../../installation.ts";
-import type { ChosenOptions } from "../../settings/chosen.ts";
 import { MessageIndex } from "@raft-stress/results";
+import { variationOf } from "@raft-stress/results/variation";
+import { ownVersion } from "../../installation.ts";
 import {
   defaultOptions,
   differingOptions,
@@ -29,7 +27,8 @@ import { failedCodeOf, realTimeWorkers, samplesOf } from "../../results/samples.
 import type { Cause, TestTally } from "../../results/tally.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { LongestDelay } from "../../running/subject.ts";
-import { subjectFor } from "../../subjects/choose.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
+import { subjectFor, subjectTypeOf } from "../../subjects/choose.ts";
 import { filesChangedSince } from "../control/failed-code.ts";
 import { changedEnvironment } from "./comparison.ts";
 import { companyOf } from "./fix-company.ts";

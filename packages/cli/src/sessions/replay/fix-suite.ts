@@ -1,6 +1,5 @@
 // Makes the runs that check a fix, for one cause after another.
-import type { RateClaim } from "../../settings/settings.ts";
-import type { ChosenOptions } from "../../settings/chosen.ts";
+
 import { invariants, pluralise } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { groupBy } from "@raft-stress/system/groups";
@@ -11,6 +10,8 @@ import type { RunResult } from "../../results/run-result.ts";
 import type { Tally } from "../../results/tally.ts";
 import type { FixVerdict, OpenRequest } from "../../running/request.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
+import type { RateClaim } from "../../settings/settings.ts";
 import { formatNumber } from "../../terminal/text.ts";
 import { FixEvidence } from "./fix-evidence.ts";
 import { type CheckedCause, furtherRuns, plannedRuns, type Runs } from "./fix-needs.ts";

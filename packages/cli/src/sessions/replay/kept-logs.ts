@@ -1,8 +1,5 @@
 // A regression suite made of logs. Each log is a row of the table, with its own code and options.
 
-import type { RunRequest } from "../run-tests.ts";
-import { subjectTypeOf } from "../../subjects/choose.ts";
-import type { ChosenOptions } from "../../settings/chosen.ts";
 import { readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { pluralise } from "@raft-stress/results";
@@ -13,7 +10,10 @@ import type { Options } from "../../options/table.ts";
 import { runsForPartialFix } from "../../results/control.ts";
 import type { LogHeader } from "../../results/log-file.ts";
 import type { SessionRequest } from "../../running/request.ts";
+import type { ChosenOptions } from "../../settings/chosen.ts";
+import { subjectTypeOf } from "../../subjects/choose.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import type { RunRequest } from "../run-tests.ts";
 import { KeptRuns } from "./kept-runs.ts";
 import { forcingOptions, logRequest, readHeader, resultsOfLogs } from "./log-request.ts";
 import { LogSuite, type OpenRow, type OpenTest } from "./log-suite.ts";

@@ -1,20 +1,18 @@
 // Reads the header of a log, which `formatLogHeader` has written. Its options are checked like a
 // command line, because anybody may have edited them.
-import type { LogHeader } from "../../results/log-file.ts";
-import { noTraceHash } from "../../results/log-file.ts";
-import { isHiddenDirectory } from "../../results/local-notes.ts";
-import { revealDirectory } from "../../results/local-notes.ts";
-import type { LoggedCommit } from "../../results/log-commits.ts";
-import type { Options } from "../../options/table.ts";
-import { namesWithRole } from "../../options/scopes.ts";
-import { settingRoles } from "../../options/scopes.ts";
-import { valueText } from "../../options/invocation.ts";
-import { optionTable } from "../../options/table.ts";
-import { subjectTypeOf } from "../../subjects/choose.ts";
-import { pickOptions } from "../../options/scopes.ts";
+
 import { resolve } from "node:path";
 import type { Checkpoint } from "@raft-stress/results";
 import { headerFields } from "@raft-stress/results/stored";
+import { valueText } from "../../options/invocation.ts";
+import { namesWithRole, pickOptions, settingRoles } from "../../options/scopes.ts";
+import type { Options } from "../../options/table.ts";
+import { optionTable } from "../../options/table.ts";
+import { isHiddenDirectory, revealDirectory } from "../../results/local-notes.ts";
+import type { LoggedCommit } from "../../results/log-commits.ts";
+import type { LogHeader } from "../../results/log-file.ts";
+import { noTraceHash } from "../../results/log-file.ts";
+import { subjectTypeOf } from "../../subjects/choose.ts";
 
 /** Parses the header of a log. Returns undefined if the text is not a log of this program. */
 export function parseLogHeader(text: string, file = "."): LogHeader | undefined {
@@ -96,7 +94,8 @@ function loggedOptions(fields: ReadonlyMap<string, string>): Partial<Options> {
     if (typeof optionTable[name].parse(text) !== typeof options[name] || text.includes("\0"))
       throw new SyntaxError(`${name} must be ${optionTable[name].expected}`);
   }
-  if (fields.has("external") !== subjectTypeOf(options).usesProcesses) throw new SyntaxError("no subject");
+  if (fields.has("external") !== subjectTypeOf(options).usesProcesses)
+    throw new SyntaxError("no subject");
   const clock = fields.get("clock") === "real" ? "real" : "virtual";
   Object.assign(options, {
     raft: raft === "built-in" ? undefined : raft,

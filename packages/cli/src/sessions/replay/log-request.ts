@@ -1,24 +1,29 @@
 // Turns a log into the request that repeats its run.
 
-import { subjectFor } from "../../subjects/choose.ts";
-import { forLog } from "../../options/of-log.ts";
-import { nameBuiltIns } from "../../options/of-log.ts";
-import { subjectTypeOf } from "../../subjects/choose.ts";
-import { parseLogHeader } from "./log-header.ts";
-import type { ChosenOptions } from "../../settings/chosen.ts";
-import type { Notice } from "../../settings/chosen.ts";
 import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describeOption, formatOptions } from "../../options/invocation.ts";
-import { defaultOptions, differingOptions, namesWithRole, pickOptions, scopes, settingRoles, subjectKind } from "../../options/scopes.ts";
+import { forLog, nameBuiltIns } from "../../options/of-log.ts";
+import {
+  defaultOptions,
+  differingOptions,
+  namesWithRole,
+  pickOptions,
+  scopes,
+  settingRoles,
+  subjectKind,
+} from "../../options/scopes.ts";
 import { flagOf, type OptionName, type Options } from "../../options/table.ts";
 import type { LogHeader } from "../../results/log-file.ts";
 import { recordFileName } from "../../results/runs-record.ts";
 import type { SessionRequest } from "../../running/request.ts";
+import type { ChosenOptions, Notice } from "../../settings/chosen.ts";
+import { subjectFor, subjectTypeOf } from "../../subjects/choose.ts";
 import { commitCopy } from "../../terminal/commit-copy.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { readText } from "../../terminal/text-file.ts";
 import { compareWithLog, replayComment } from "./comparison.ts";
+import { parseLogHeader } from "./log-header.ts";
 import { logPaths } from "./paths.ts";
 
 export const usage =

@@ -1,8 +1,5 @@
 // A suite whose rows come from logs. Each row has its own code and options.
 
-import { subjectTypeOf } from "../../subjects/choose.ts";
-import type { ChosenOptions } from "../../settings/chosen.ts";
-import type { Notice } from "../../settings/chosen.ts";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import type { TestInfo } from "../../jobs/select.ts";
@@ -21,7 +18,8 @@ import { fileList } from "../../results/tested-files.ts";
 import { joinBackends } from "../../running/joined-backends.ts";
 import { type OpenRequest, reportNotice, type SessionRequest } from "../../running/request.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
-import { openSuite, subjectFor } from "../../subjects/choose.ts";
+import type { ChosenOptions, Notice } from "../../settings/chosen.ts";
+import { openSuite, subjectFor, subjectTypeOf } from "../../subjects/choose.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 
 /** Chooses the seeds of a row, and receives its results. */
@@ -89,7 +87,11 @@ export abstract class LogSuite<Source extends { readonly file: string }> impleme
       slowLines: undefined,
       iter: Math.max(...this.rows.map(({ runs }) => runs)),
     };
-    return { ...this.command, options, settings: runSettings(options, subjectTypeOf(options), process.env.RAFT_LOG) };
+    return {
+      ...this.command,
+      options,
+      settings: runSettings(options, subjectTypeOf(options), process.env.RAFT_LOG),
+    };
   }
 
   /** Names the code that the rows test. */

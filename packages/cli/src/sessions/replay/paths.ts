@@ -1,14 +1,14 @@
 // Finds the files that a log names. The log may be from another checkout or machine.
 
-import type { LogPaths } from "../../running/subject.ts";
-import { codeOf } from "../../subjects/choose.ts";
-import { unknownRoot } from "./log-header.ts";
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { isBelow, withParents } from "@raft-stress/system/paths";
 import type { LogHeader } from "../../results/log-file.ts";
+import type { LogPaths } from "../../running/subject.ts";
+import { codeOf } from "../../subjects/choose.ts";
 import { checkoutOf } from "../../terminal/checkout.ts";
 import { commitCopy, testedPath } from "../../terminal/commit-copy.ts";
+import { unknownRoot } from "./log-header.ts";
 
 /**
  * A log that is stored in a copy of the project tests that copy, even if the original still

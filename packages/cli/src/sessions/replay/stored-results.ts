@@ -1,6 +1,5 @@
 // Finds and reads the results whose failures `replay --check-fix` looks for.
-import { codeOf } from "../../subjects/choose.ts";
-import { subjectTypeOf } from "../../subjects/choose.ts";
+
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { isSameMessage } from "@raft-stress/results";
@@ -24,6 +23,7 @@ import {
   type TestTally,
   tallyOf,
 } from "../../results/tally.ts";
+import { codeOf, subjectTypeOf } from "../../subjects/choose.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { readHeader, usage } from "./log-request.ts";
 

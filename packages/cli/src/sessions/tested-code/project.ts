@@ -1,19 +1,24 @@
 // What the tested code is: the files that Git tracks, the other files that runs are known to read,
 // and the variables that these or a test runner mention. Nothing else voids an earlier run.
-import type { SubjectType } from "../../settings/subject-type.ts";
-import type { Settings } from "../../settings/settings.ts";
+
 import { dirname, join, relative, resolve } from "node:path";
 import { isFile } from "@raft-stress/system/files";
 import { withSlashes } from "@raft-stress/system/paths";
 import { Project } from "../../results/fingerprint/project.ts";
 import { filterHashes, type Hashes } from "../../results/tested-files.ts";
 import type { Session } from "../../running/request.ts";
+import type { Settings } from "../../settings/settings.ts";
+import type { SubjectType } from "../../settings/subject-type.ts";
 import { contentOf, hasCodeName, hashesOf, trackedFiles } from "../../subjects/process/sources.ts";
 import { checkoutOf } from "../../terminal/checkout.ts";
 import { askGit } from "../../terminal/git.ts";
 
 /** Returns the root of the Go module or the project, and its tracked files if it has any. */
-export async function trackedProject(options: Partial<Settings>, type: SubjectType, directory: string) {
+export async function trackedProject(
+  options: Partial<Settings>,
+  type: SubjectType,
+  directory: string,
+) {
   const code = type.codeOf(options).path;
   const path = resolve(directory, code ?? ".");
   const root = type.rootOf?.(path) ?? new Project(isFile(path) ? dirname(path) : path).root;
@@ -25,7 +30,11 @@ export async function trackedProject(options: Partial<Settings>, type: SubjectTy
 const maxSources = 5000;
 
 /** Adds the code that Git does not know yet. The built-in Raft has no files. */
-export async function listProject(options: Partial<Settings>, type: SubjectType, directory: string) {
+export async function listProject(
+  options: Partial<Settings>,
+  type: SubjectType,
+  directory: string,
+) {
   const { root, tracked } = await trackedProject(options, type, directory);
   if (type.codeOf(options).path === undefined) return { root, tracked, files: {} };
   const listed = tracked && askGit(root, "ls-files", "-z", "--others", "--exclude-standard");

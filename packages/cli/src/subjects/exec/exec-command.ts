@@ -1,5 +1,3 @@
-import { execType } from "./subject-type.ts";
-import { reportName } from "../../results/log-store.ts";
 import { existsSync, lstatSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { setCheckouts } from "@raft-stress/results";
@@ -10,6 +8,7 @@ import { runTimeoutMs } from "../../options/settings.ts";
 import { shQuote } from "../../options/shell.ts";
 import { failingCode } from "../../results/fingerprint/anchor.ts";
 import { Project } from "../../results/fingerprint/project.ts";
+import { reportName } from "../../results/log-store.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
 import type { Suite } from "../../running/suite.ts";
@@ -32,6 +31,7 @@ import { retrySettings } from "./retry-settings.ts";
 import { runners } from "./runners/all.ts";
 import { installGoWrapper } from "./runners/go-wrapper.ts";
 import type { Runner, Variables } from "./runners/runner.ts";
+import { execType } from "./subject-type.ts";
 
 /** Prepares the command of `--exec`. Throws UserError if it cannot be started. */
 export async function openExec(opened: OpenRequest, command: string): Promise<Suite> {

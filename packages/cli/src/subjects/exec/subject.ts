@@ -1,6 +1,3 @@
-import { projectTexts } from "../../sessions/tested-code/project.ts";
-import { runnerVariables } from "../process/variables.ts";
-import type { Settings } from "../../settings/settings.ts";
 import { statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { withSlashes } from "@raft-stress/system/paths";
@@ -8,9 +5,19 @@ import { Project } from "../../results/fingerprint/project.ts";
 import type { Hashes } from "../../results/tested-files.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Subject, TestSubject } from "../../running/subject.ts";
+import { projectTexts } from "../../sessions/tested-code/project.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { askGit } from "../../terminal/git.ts";
-import { contentOf, hasCodeName, hashesOf, isCode, ownEntriesOf, shortHash, trackedFiles } from "../process/sources.ts";
-import { variablesIn } from "../process/variables.ts";
+import {
+  contentOf,
+  hasCodeName,
+  hashesOf,
+  isCode,
+  ownEntriesOf,
+  shortHash,
+  trackedFiles,
+} from "../process/sources.ts";
+import { runnerVariables, variablesIn } from "../process/variables.ts";
 import { openExec } from "./exec-command.ts";
 
 /** A command of --exec. Its runs cannot be repeated exactly, so it has few abilities. */

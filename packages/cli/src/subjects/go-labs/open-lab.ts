@@ -1,6 +1,6 @@
 // The part of labs in a package on the virtual clock. In one that is no lab, it only says why the
 // options and the tests for labs have no effect.
-import { variationOf } from "@raft-stress/results/variation";
+
 import {
   explainInThread,
   gapLine,
@@ -13,6 +13,7 @@ import {
   relevantGaps,
   withAdvice,
 } from "@raft-stress/go-labs";
+import { variationOf } from "@raft-stress/results/variation";
 import type { OpenedKind } from "../go/opened-kind.ts";
 import { type ListedPackage, type LoadedKind, usesOption } from "../go/plugin.ts";
 import { confirmNames } from "./confirm-names.ts";

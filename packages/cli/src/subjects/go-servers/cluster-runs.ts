@@ -18,6 +18,7 @@ import {
 import { invariantKeys, invariants } from "@raft-stress/results";
 import type { TestInfo } from "../../jobs/select.ts";
 import { checkedFieldsOf } from "../../options/settings.ts";
+import { isViolation } from "@raft-stress/results";
 import type { RunResult } from "../../results/run-result.ts";
 import type { Explain, OpenedKind, RepeatWith, RunToExplain } from "../go/opened-kind.ts";
 import type { ListedPackage, LoadedKind } from "../go/plugin.ts";
@@ -190,7 +191,7 @@ class ClusterRuns implements OpenedKind {
     const run: ServerRun = failed.run;
     if (run.cluster === undefined) return inner(failed);
     // The checks have already described what each goroutine is waiting for.
-    if (verdict.failure?.kind === "failed" || verdict.failure?.kind === "violation") return verdict;
+    if (verdict.failure?.kind === "failed" || isViolation(verdict.failure)) return verdict;
     // The trace is only for report.html: the explainer of labs would take it for their messages.
     return inner({ ...failed, run: { ...run, entries: [] } });
   }
@@ -205,7 +206,7 @@ class ClusterRuns implements OpenedKind {
 async function otherChecks(end: string | undefined, notes: readonly string[], repeat: RepeatWith) {
   const skippedInvariants = Object.values(invariants).map(({ name }) => name);
   const rest = end === "decided" && (await repeat({ skippedInvariants, isTrial: true }));
-  const failure = rest && !hasNoVerdict(rest) && rest.result.failure;
-  if (!failure) return notes;
+  const failure = rest && !hasNoVerdict(rest) ? rest.result.failure : undefined;
+  if (failure === undefined) return notes;
   return [...new Set([...notes, ...[failure, ...(failure.further ?? [])].map(otherFailureNote)])];
 }

@@ -4,7 +4,6 @@ import { join, resolve } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
 import { knownBugsInModule } from "@raft-stress/go-servers";
 import { pluralise } from "@raft-stress/results";
-import type { Settings } from "../../settings/settings.ts";
 import { withKnownBugs } from "../../results/accepted/add-entries.ts";
 import { writeAccepted } from "../../results/accepted/edit-file.ts";
 import {
@@ -12,6 +11,7 @@ import {
   findAcceptedFile,
   readAccepted,
 } from "../../results/accepted/file.ts";
+import type { Settings } from "../../settings/settings.ts";
 
 export { knownBugsWith } from "@raft-stress/go-servers";
 

@@ -1,6 +1,6 @@
-import { variationOf } from "@raft-stress/results/variation";
 import { longLogTest } from "@raft-stress/go-servers/catalogue";
 import { countOf, type Facts } from "@raft-stress/results/facts";
+import { variationOf } from "@raft-stress/results/variation";
 import type { FinishedCommand, Suggestion } from "../../running/subject.ts";
 import { furtherPackages } from "../go/suggestion.ts";
 

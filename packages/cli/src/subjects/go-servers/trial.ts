@@ -1,6 +1,5 @@
 // Before any fault, a run without faults shows whether the user's file and servers work at all.
 
-import { variationOf } from "@raft-stress/results/variation";
 import type { GoRunner } from "@raft-stress/go";
 import type { StateReading } from "@raft-stress/go/raft";
 import {
@@ -23,8 +22,9 @@ import {
   type System,
   trialPlanWith,
 } from "@raft-stress/go-servers/catalogue";
-import { formatSeconds, type RunFailure, shownPath } from "@raft-stress/results";
+import { formatSeconds, type RunFailure, runFailure, shownPath } from "@raft-stress/results";
 import type { QualificationKind } from "@raft-stress/results/facts";
+import { variationOf } from "@raft-stress/results/variation";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import type { TrialFailures } from "../go/trial-failures.ts";
 import { outputOf, type VirtualRuns } from "../go/virtual-runs.ts";
@@ -119,7 +119,8 @@ function showsWorkingCluster(attempt: TrialRun): boolean {
 
 function setUpError({ file, save }: TrialContext, attempt: TrialRun): UserError {
   const { run, result, variation } = attempt;
-  const failure = run.trialFailure ?? testFileError("Setup calls t.Skip, or TestMain runs no test");
+  const skipped = testFileError("Setup calls t.Skip, or TestMain runs no test");
+  const failure = run.trialFailure ?? runFailure({ ...skipped, kind: "failed" });
   const where = isTestFileError(failure) ? "" : save({ ...result, variation }, outputOf(attempt));
   return new UserError(describeTrialFailure(file, failure, run) + where, exitCodes.notLoaded);
 }
@@ -294,7 +295,9 @@ function problemOf(end: string | undefined): string {
 
 /** A trial has no plan, but some of its checks isolate servers. */
 function interventionLines(failure: RunFailure, { cluster }: ServerRun): readonly string[] {
-  const last = cluster?.interventions.findLast(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
+  const last = cluster?.interventions.findLast(
+    ({ atMs }) => atMs <= (failure.context.atMs ?? Infinity),
+  );
   return last ? [`  at ${formatSeconds(last.atMs)}, the trial had ${last.text}`] : [];
 }
 

@@ -1,6 +1,7 @@
 // Runs a plain Go test with the hooks that record its code, which then note only its branches.
-import type { Settings } from "../../settings/settings.ts";
+
 import type { BranchRuns, TracedJob } from "../../running/branch-runs.ts";
+import type { Settings } from "../../settings/settings.ts";
 import type { Hangs } from "./hangs.ts";
 import type { GoRuns } from "./record-timeline.ts";
 import { hasNoVerdict } from "./virtual-runs.ts";

@@ -11,10 +11,11 @@ import {
 } from "@raft-stress/go";
 import {
   explainingSteps,
-  findingOf,
   formatSeconds,
+  publicKind,
   type RunFailure,
   shownPath,
+  type WrongDelivery,
 } from "@raft-stress/results";
 import { endless, placesOf } from "@raft-stress/timeline";
 import { execa } from "execa";
@@ -27,8 +28,14 @@ import { untilInterrupted } from "../../terminal/interrupt.ts";
 import { Delve, type DelveFrame } from "./delve.ts";
 import { openGo } from "./go-suite.ts";
 import type { Plugins } from "./plugin.ts";
-import type { GoRuns, GoSuite } from "./record-timeline.ts";
-import { type Repeat, recording, repeater, timelineOf } from "./record-timeline.ts";
+import {
+  type GoRuns,
+  type GoSuite,
+  type Repeat,
+  recording,
+  repeater,
+  timelineOf,
+} from "./record-timeline.ts";
 import { RecordedRun } from "./recording/recorded-run.ts";
 
 const needsNative =
@@ -104,8 +111,8 @@ async function stopInDelve(
   const attached = new Promise<BreakPoint>((resolve) => {
     onAttached = resolve;
   });
-  const isReported = ["violation", "failed", "race"].includes(failure?.kind ?? "");
-  const delivery = event === undefined ? failure?.delivery : undefined;
+  const isReported = ["violation", "failed", "race"].includes(publicKind(failure) ?? "");
+  const delivery = event === undefined ? failure?.findings.delivery : undefined;
   const kind = runner.kindOf(job.test);
   const ended = run({
     breakAt: delivery?.event ?? (isReported ? kind.breakAt : "end"),
@@ -172,7 +179,7 @@ async function stopIn(
   const entries = timeline.entries.filter((entry) => entry.event === event);
   if (entries.length === 0)
     throw new UserError(`replay: nothing is recorded in event ${event}; the next is ${next.event}`);
-  const steps = [...explainingSteps(failure), ...(findingOf(failure, "story")?.steps ?? [])];
+  const steps = [...explainingSteps(failure), ...(failure?.findings.story?.steps ?? [])];
   const places = steps.flatMap((it) => (it.event === event ? it.place : []));
   const statements = entries.filter(({ record, stack }) => record && stack !== undefined);
   const cited = statements.findLast((entry) => places?.includes(placesOf(timeline, entry)[0]));
@@ -198,7 +205,7 @@ async function findUserFrame(
   delve: Delve,
   point: BreakPoint,
   tests: CompiledTests,
-  delivery: RunFailure["delivery"],
+  delivery: WrongDelivery | undefined,
 ): Promise<Stop> {
   let current = await delve.continue();
   if (delivery !== undefined) {

@@ -1,7 +1,7 @@
-import { splitFlags } from "@raft-stress/results/variation";
 import { declaredTests } from "@raft-stress/engine/arguments";
 import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/engine/build/go-tool";
 import { type GoSelection, InvalidPattern, selectionOf } from "@raft-stress/engine/selection";
+import { splitFlags } from "@raft-stress/results/variation";
 import { selectTests, type TestInfo, type TestSelection } from "../../jobs/select.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { loadError } from "./go-package.ts";

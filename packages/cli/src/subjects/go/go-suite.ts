@@ -1,13 +1,12 @@
-import { joinFlags } from "@raft-stress/results/variation";
-import { splitFlags } from "@raft-stress/results/variation";
-import type { SettingName } from "../../settings/settings.ts";
 import { hasTestMain, sourcesBelow } from "@raft-stress/engine/arguments";
 import { type GoSettings, goSettings } from "@raft-stress/engine/build/go-tool";
 import { isStateNameList } from "@raft-stress/go/names";
+import { joinFlags, splitFlags } from "@raft-stress/results/variation";
 import type { TestInfo } from "../../jobs/select.ts";
 import { fromGoFlags } from "../../options/go-test-flags.ts";
 import { type OpenRequest, reportNotice } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
+import type { SettingName } from "../../settings/settings.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { prepareProcesses } from "../process/process-suite.ts";
 import { codeAtLocation, followAnchors } from "./anchors.ts";
@@ -101,15 +100,13 @@ function unusedBy({ plugins, request }: GoRequest, directories: readonly string[
     request.given?.includes(name) === true &&
     !directories.some((each) => usesOption(plugins, each, name));
   return [
-    isUnused("workloads") &&
-      {
-        text: "--workloads has no effect: it needs a package that defines RaftStressCluster",
-        qualifies: "missing" as const,
-      },
+    isUnused("workloads") && {
+      text: "--workloads has no effect: it needs a package that defines RaftStressCluster",
+      qualifies: "missing" as const,
+    },
     isUnused("goNames") &&
       suite.goRuns?.tests.isLab === false &&
-      !namesState &&
-      { text: "--go-names has no effect: it needs a lab that uses labrpc" },
+      !namesState && { text: "--go-names has no effect: it needs a lab that uses labrpc" },
   ].filter((notice) => notice !== false);
 }
 

@@ -1,10 +1,10 @@
-import { selectsSubtests } from "@raft-stress/results/variation";
-import type { TestOrder } from "@raft-stress/results/variation";
 import { basename, resolve } from "node:path";
 import { runArguments, selectedLevel, sharingTests } from "@raft-stress/engine/arguments";
 import { dayMs } from "@raft-stress/engine/run/variation";
 import { judgeGoPass, logCallsIn, resultsOffset, SharedOutput } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/results";
+import type { TestOrder } from "@raft-stress/results/variation";
+import { selectsSubtests } from "@raft-stress/results/variation";
 import type { TestInfo } from "../../jobs/select.ts";
 import { judgeProcess, type ProcessExit, type RunOutput } from "../process/outcome.ts";
 import { namedTest, type ProcessTarget } from "../process/target.ts";

@@ -1,17 +1,19 @@
 // Finds the package of a log, which may be from another checkout or machine.
-import type { Plugins } from "./plugin.ts";
-import type { LocatedCode } from "../../running/subject.ts";
-import type { Subject } from "../../running/subject.ts";
-import { findMoved } from "./modules.ts";
-import { normalize } from "node:path";
+
+import { normalize, relative } from "node:path";
+import { entriesIn } from "@raft-stress/system/files";
 import { shellWord } from "../../options/shell.ts";
 import type { LogHeader } from "../../results/log-file.ts";
+import type { LocatedCode, Subject } from "../../running/subject.ts";
 import type { Notice } from "../../settings/chosen.ts";
-import { relative } from "node:path";
-import { entriesIn } from "@raft-stress/system/files";
+import { findMoved } from "./modules.ts";
+import type { Plugins } from "./plugin.ts";
 
 /** Throws UserError if the package is nowhere, and `given` names no other. */
-export function locate(plugins: Plugins, ...[header, paths, given]: Parameters<Subject["locate"]>): LocatedCode {
+export function locate(
+  plugins: Plugins,
+  ...[header, paths, given]: Parameters<Subject["locate"]>
+): LocatedCode {
   const { go = ".", before } = header.options;
   const local = paths.find(go, mayBeCopyOf);
   const isFound = given.includes("go") || goFiles(local).length > 0;
@@ -29,7 +31,7 @@ export function locate(plugins: Plugins, ...[header, paths, given]: Parameters<S
  * /tmp may well contain unrelated Go files. So a copy must share the name of a file with the
  * original. If the original is gone, the copy must at least have tests.
  */
-function mayBeCopyOf(original: string, candidate: string): boolean {
+export function mayBeCopyOf(original: string, candidate: string): boolean {
   const names = goFiles(candidate);
   const originalNames = goFiles(original);
   if (originalNames.length === 0) return names.some((name) => name.endsWith("_test.go"));

@@ -1,11 +1,10 @@
-import type { SettingName } from "../../settings/settings.ts";
 import type { Build } from "@raft-stress/engine/build/instrumentation";
 import type { CompiledTests, GoRunner, TestKind } from "@raft-stress/go";
 import type { TestInfo } from "../../jobs/select.ts";
-import type { Settings } from "../../settings/settings.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import type { FinishedCommand, Subject, Suggestion } from "../../running/subject.ts";
+import type { SettingName, Settings } from "../../settings/settings.ts";
 import type { OpenedKind } from "./opened-kind.ts";
 import type { TrialFailures } from "./trial-failures.ts";
 import type { VirtualRuns } from "./virtual-runs.ts";

@@ -1,7 +1,7 @@
 // Compiles a Go package for runs in real time.
-import { goType } from "./subject-type.ts";
-import { withoutFlag } from "@raft-stress/results/variation";
+
 import { join } from "node:path";
+import { withoutFlag } from "@raft-stress/results/variation";
 import type { TestInfo } from "../../jobs/select.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
@@ -16,6 +16,7 @@ import { testsIn } from "./go-select.ts";
 import { goTarget } from "./go-target.ts";
 import { nativeOnlyIn, type Plugins } from "./plugin.ts";
 import { openPlaces } from "./run-places.ts";
+import { goType } from "./subject-type.ts";
 import { checkOrderOptions, sharingCandidates } from "./test-order/order-of.ts";
 import { withRealTimeOrders } from "./test-order/real-time-orders.ts";
 

@@ -1,15 +1,15 @@
 // Repeats a Go run to record its timeline.
 
-import type { Settings } from "../../settings/settings.ts";
-import { variationOf } from "@raft-stress/results/variation";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import type { CompiledTests, GoJob, GoRun, GoRunner, TestKind } from "@raft-stress/go";
 import type { Job } from "@raft-stress/results";
+import { variationOf } from "@raft-stress/results/variation";
 import type { Scope, Timeline } from "@raft-stress/timeline";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { Scratch } from "../../running/run-directory.ts";
 import type { Suite } from "../../running/suite.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { printedHashOf } from "./comparable-output.ts";
 import { timeoutOf, type VirtualRuns } from "./virtual-runs.ts";
 

@@ -1,11 +1,11 @@
 import { sharingTests } from "@raft-stress/engine/arguments";
 import { maxStallMs } from "@raft-stress/engine/run/variation";
-import { explainingSteps, findingOf } from "@raft-stress/results";
-import type { Settings } from "../../settings/settings.ts";
+import { explainingSteps } from "@raft-stress/results";
 import type { FailedRun } from "../../results/tally.ts";
 import { type Budget, minBudgetMs, moreTimeOption } from "../../running/budget.ts";
 import type { ReduceRequest, Reduction } from "../../running/reduction.ts";
 import type { Session } from "../../running/request.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { isEndingAfterSignal } from "../../terminal/interrupt.ts";
 import { controlRun } from "./control.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
@@ -22,18 +22,20 @@ export async function reduceGo(
 ): Promise<Reduction> {
   const { explainBudget, plan, slowLines, startTime } = options;
   const { run, deadlines, provenLines } = request;
-  if (run.failure?.isStoppedByFor) return { type: "unrecorded" };
+  if (run.failure?.context.isStoppedByFor) return { type: "unrecorded" };
   const isTrial = experiments.kindOf(run.job.test).isTrialPlan?.(plan);
   // --plan and --slow-lines replay a failure that is already shrunk.
   const isShrunk = slowLines || isTrial || (plan && explainBudget === undefined);
   // Most failures that a lab's report explains are errors of logic, which no delay provokes.
   const isBrief =
-    experiments.isLab && !!findingOf(run.failure, "explanation") && explainBudget === undefined;
+    experiments.isLab && !!run.failure?.findings.explanation && explainBudget === undefined;
   const hasWrongStep = explainingSteps(run.failure).some(({ breaksRule }) => breaksRule);
-  const needsNoLine = isBrief && (request.isFrequent || hasWrongStep) && !run.failure?.plan;
+  const needsNoLine = isBrief && (request.isFrequent || hasWrongStep) && !run.failure?.context.plan;
   const maySearch = !isShrunk && !needsNoLine && deadlines.budgetMs >= minBudgetMs;
   const replay =
-    run.log === undefined ? experiments.command(run.job, orderOf(run), 1) : commandLine.forLog("replay", run.log);
+    run.log === undefined
+      ? experiments.command(run.job, orderOf(run), 1)
+      : commandLine.forLog("replay", run.log);
   // A replay needs no control run, and one in real time could not honour --start-time.
   const needsControl =
     maySearch && !provenLines && !replayedLog && !startTime && !isEndingAfterSignal();
@@ -64,7 +66,8 @@ export async function measureDelay(
   const { job, failure, variation, outcome } = run;
   const isRepeatable = outcome !== "nondeterministic" && failure?.kind !== "spinning";
   const isOwnRun = !slowLines && !failure?.proof && !variation?.fastMachine;
-  if (!(failure?.observed?.isPlainTest || failure?.stalls) || !isRepeatable || !isOwnRun) return;
+  if (!(failure?.observed?.isPlainTest || failure?.context.stalls) || !isRepeatable || !isOwnRun)
+    return;
   const trials = new Trials({
     ...{ job, cause, budget, capacity: experiments.capacity, onProgress() {} },
     runTrial: withBase(experiments.runTrial, orderOf(run)),

@@ -1,12 +1,10 @@
-import { formatSlowLines } from "@raft-stress/results/variation";
-import { isLine } from "@raft-stress/results/variation";
-import { parseSlowLines } from "@raft-stress/results/variation";
 import type { BusyLoop, GoRun, TestKind } from "@raft-stress/go";
 import { shownPath } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
-import type { Settings } from "../../settings/settings.ts";
+import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/results/variation";
 import { discardedFacts } from "../../results/discarded-facts.ts";
 import { replicaFacts, uncomparedFacts } from "../../results/replica-facts.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { sourceOf } from "./shrinking/lines/wording.ts";
 
 /** Whether a passing run was CPU-bound. Only native runs know their CPU time. */

@@ -1,8 +1,5 @@
 // Finds the files that the tests of Go packages depend on.
 
-import type { Hashes } from "../../results/tested-files.ts";
-import { projectTexts } from "../../sessions/tested-code/project.ts";
-import { runnerVariables } from "../process/variables.ts";
 import { existsSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
@@ -10,10 +7,12 @@ import { type GoSettings, go, goSettings } from "@raft-stress/engine/build/go-to
 import { localModules } from "@raft-stress/engine/files/project";
 import { withSlashes } from "@raft-stress/system/paths";
 import { recordFileName } from "../../results/runs-record.ts";
+import type { Hashes } from "../../results/tested-files.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Sources, TestSubject } from "../../running/subject.ts";
+import { projectTexts } from "../../sessions/tested-code/project.ts";
 import { contentOf, hashesOf, ownEntriesOf, shortHash, trackedFiles } from "../process/sources.ts";
-import { variablesIn } from "../process/variables.ts";
+import { runnerVariables, variablesIn } from "../process/variables.ts";
 import { findPackages } from "./go-packages.ts";
 import type { Plugins } from "./plugin.ts";
 

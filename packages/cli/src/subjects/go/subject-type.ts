@@ -1,11 +1,6 @@
-import { join } from "node:path";
-import { findUp } from "@raft-stress/system/paths";
-import { dirname } from "node:path";
-import { withParents } from "@raft-stress/system/paths";
-import { resolve } from "node:path";
-import { relative } from "node:path";
 import { existsSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import { findUp, withParents } from "@raft-stress/system/paths";
 import type { SubjectType } from "../../settings/subject-type.ts";
 
 export interface GoSettings {

@@ -1,22 +1,20 @@
-import { variablesOf } from "./sources.ts";
-import { locate } from "./locate.ts";
-import { testsAfter } from "./test-order/later-tests.ts";
-import type { Frontend } from "../../running/frontend.ts";
-import type { Listing } from "../../running/subject.ts";
 import { resolve } from "node:path";
 import { runnableTests } from "@raft-stress/engine/arguments";
 import { tableLines } from "../../jobs/select.ts";
+import type { Frontend } from "../../running/frontend.ts";
 import type { SessionRequest } from "../../running/request.ts";
-import type { Subject } from "../../running/subject.ts";
+import type { Listing, Subject } from "../../running/subject.ts";
 import { followAnchors } from "./anchors.ts";
 import { findPackages } from "./go-packages.ts";
 import { selectByFlags, selectGoTests } from "./go-select.ts";
 import { openGo, sourcesOfModule } from "./go-suite.ts";
+import { locate } from "./locate.ts";
 import { longestDelays } from "./longest-delays.ts";
 import { entriesOfDeletedTests } from "./modules.ts";
 import { addedTests, type Plugins } from "./plugin.ts";
-import { describePackages, moduleFiles } from "./sources.ts";
+import { describePackages, moduleFiles, variablesOf } from "./sources.ts";
 import { suggest } from "./suggestion.ts";
+import { testsAfter } from "./test-order/later-tests.ts";
 
 /** The tests of Go packages. What an ordinary run does not need is loaded on demand. */
 export const goSubject = (plugins: Plugins): Subject => ({
@@ -58,7 +56,11 @@ export const goSubject = (plugins: Plugins): Subject => ({
 });
 
 /** Reads the test names from the sources, which is faster than compiling them. */
-async function list(plugins: Plugins, request: SessionRequest, { commandLine }: Frontend): Promise<Listing> {
+async function list(
+  plugins: Plugins,
+  request: SessionRequest,
+  { commandLine }: Frontend,
+): Promise<Listing> {
   const { options } = request;
   const { packages, patterns, listWords } = await findPackages(plugins, options.go!, request);
   const names = packages.map(({ prefix, directory }) => {

@@ -1,7 +1,9 @@
 // Besides the runs that the user asks for, trial runs examine the tested code: its servers, its
 // messages and its need for speed. They have fixed seeds and their own plan and schedule.
-import type { RepeatCommand } from "../../running/frontend.ts";
+
 import type { GoRunner, Variation } from "@raft-stress/go";
+import { withProof } from "@raft-stress/results";
+import type { RepeatCommand } from "../../running/frontend.ts";
 import { discard, hasNoVerdict, type JudgedRun } from "./virtual-runs.ts";
 
 /** Keeps the first failed trial run of each test and cause, until the command counts it. */
@@ -12,7 +14,11 @@ export class TrialFailures {
   readonly #seen = new Set<string>();
   readonly #kept: JudgedRun[] = [];
 
-  constructor(runner: GoRunner, repeat: (variation: Variation) => RepeatCommand, announce: (line: string) => void) {
+  constructor(
+    runner: GoRunner,
+    repeat: (variation: Variation) => RepeatCommand,
+    announce: (line: string) => void,
+  ) {
     this.#runner = runner;
     this.#repeat = repeat;
     this.#announce = announce;
@@ -37,7 +43,12 @@ export class TrialFailures {
     const proof = { type: "trial", sentence: "this failure is from a trial run", command };
     // A negative iteration is none that --resume or `merge` expects.
     const numbered = { ...job, iteration: -this.#seen.size };
-    const result = { ...judged.result, job: numbered, variation, failure: { ...failure, proof } };
+    const result = {
+      ...judged.result,
+      job: numbered,
+      variation,
+      failure: withProof(failure, proof),
+    };
     this.#kept.push({ ...judged, result });
     this.#announce(
       `a trial run failed: ${failure.headline ?? failure.cause}\n  replay: ${command}`,

@@ -1,5 +1,3 @@
-import type { TestOrder } from "@raft-stress/results/variation";
-import { variationOf } from "@raft-stress/results/variation";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { explanationLines } from "@raft-stress/checks/explain";
@@ -15,7 +13,6 @@ import {
 } from "@raft-stress/go";
 import { hasOtherFailure, unreadableReports, wasOverloaded } from "@raft-stress/go/diagnose";
 import {
-  findingOf,
   formatSeed,
   type Job,
   parseSeed,
@@ -24,11 +21,13 @@ import {
   type Verdict,
 } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
+import type { TestOrder } from "@raft-stress/results/variation";
+import { variationOf } from "@raft-stress/results/variation";
 import { checkedFieldsOf } from "../../options/settings.ts";
-import type { Settings } from "../../settings/settings.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { stallText } from "../../results/stalls.ts";
 import { filesOf, type Scratch, writeArtifacts } from "../../running/run-directory.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../process/lab-line.ts";
@@ -332,11 +331,10 @@ export class VirtualRuns {
   ) {
     const files = { ...this.#scratch.newDirectory(), output: outputFile };
     try {
-      const explanation = findingOf(result.failure, "explanation");
-      const story = findingOf(result.failure, "story");
+      const { explanation, story } = result.failure?.findings ?? {};
       const why = explanation === undefined ? [] : ["", ...explanationLines(explanation), ""];
       if (story) why.push("", ...explanationLines({ ...story, facts: [] }), "");
-      const stalls = result.failure?.stalls?.map(stallText);
+      const stalls = result.failure?.context.stalls?.map(stallText);
       if (stalls) why.push("", "Injected stalls:", ...stalls, "");
       writeFileSync(outputFile, Buffer.concat([run.output, Buffer.from(why.join("\n"))]), {
         flag: "a",

@@ -1,5 +1,3 @@
-import { goType } from "./subject-type.ts";
-import { selectsSubtests } from "@raft-stress/results/variation";
 import { basename } from "node:path";
 import { hasTestMain, sharingTests } from "@raft-stress/engine/arguments";
 import { DoesNotLink, type GoSettings } from "@raft-stress/engine/build/go-tool";
@@ -13,6 +11,7 @@ import {
 } from "@raft-stress/go";
 import { shownPath } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
+import { selectsSubtests } from "@raft-stress/results/variation";
 import { formatDuration } from "../../options/durations.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
@@ -30,6 +29,7 @@ import type { GoRuns, GoSuite } from "./record-timeline.ts";
 import { PageRecorder } from "./recording/page-recorder.ts";
 import { busyLoopLine } from "./run-facts.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
+import { goType } from "./subject-type.ts";
 import { checkOrderOptions, sharingCandidates, unsharedOptions } from "./test-order/order-of.ts";
 import { verdictOfTest } from "./test-verdict.ts";
 import { TrialFailures } from "./trial-failures.ts";
@@ -235,7 +235,11 @@ export async function openVirtual(
   }
 }
 
-function originOf({ options, commandLine }: OpenRequest, go: string, tests: CompiledTests): LogOrigin {
+function originOf(
+  { options, commandLine }: OpenRequest,
+  go: string,
+  tests: CompiledTests,
+): LogOrigin {
   const { codeHash, sourceHash, simulation } = tests;
   // Naming the engine makes the replay command reproduce a run from macOS on Linux too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";

@@ -1,4 +1,3 @@
-import type { Settings } from "../../settings/settings.ts";
 import { setImmediate } from "node:timers/promises";
 import { goSeconds } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/results";
@@ -26,6 +25,7 @@ import {
   type Scratch,
   writeArtifacts,
 } from "../../running/run-directory.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "./lab-line.ts";
 import type { ProcessExit } from "./outcome.ts";

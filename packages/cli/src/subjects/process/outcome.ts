@@ -1,4 +1,3 @@
-import type { Settings } from "../../settings/settings.ts";
 import {
   anyCause,
   type IsLog,
@@ -9,6 +8,7 @@ import {
 } from "@raft-stress/go/diagnose";
 import { causeOf, type Verdict, verdict } from "@raft-stress/results";
 import { formatDuration } from "../../options/durations.ts";
+import type { Settings } from "../../settings/settings.ts";
 import type { RunLog } from "./run-log.ts";
 
 /** How a run's main process exited. */

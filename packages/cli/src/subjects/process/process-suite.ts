@@ -1,12 +1,12 @@
-import type { Frontend } from "../../running/frontend.ts";
-import type { Settings } from "../../settings/settings.ts";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import type { TestInfo } from "../../jobs/select.ts";
+import type { Frontend } from "../../running/frontend.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { ExternalExecutor } from "./external-executor.ts";
 import { keepBinary } from "./kept-binary.ts";
@@ -65,7 +65,13 @@ export function processSuite(
       const firstIteration = request.iteration ?? 0;
       const parts = { options, target, scratch, order, keepDirectory, firstIteration };
       executor = new ExternalExecutor(parts);
-      return backend({ ...options, ...target.settings }, request.directory, target, executor, opened);
+      return backend(
+        { ...options, ...target.settings },
+        request.directory,
+        target,
+        executor,
+        opened,
+      );
     },
     async close() {
       await executor?.close();

@@ -1,4 +1,3 @@
-import type { Settings } from "../../settings/settings.ts";
 import { closeSync, openSync } from "node:fs";
 import { constants } from "node:os";
 import { join } from "node:path";
@@ -8,6 +7,7 @@ import { execa } from "execa";
 import { checkDescriptors } from "../../running/machine-load.ts";
 import type { RunDirectory } from "../../running/run-directory.ts";
 import { setLongTimeout } from "../../running/timer.ts";
+import type { Settings } from "../../settings/settings.ts";
 import type { ProcessExit, TimeLimits } from "./outcome.ts";
 import { copyOutput, usesPipes } from "./piped-output.ts";
 import { hasGroups, type RunProcesses } from "./process-group.ts";

@@ -1,9 +1,9 @@
-import type { LeftFile } from "@raft-stress/system/files";
-import type { Settings } from "../../settings/settings.ts";
 import type { Job, Verdict } from "@raft-stress/results";
 import type { RunCheck } from "@raft-stress/results/facts";
+import type { LeftFile } from "@raft-stress/system/files";
 import type { TestInfo } from "../../jobs/select.ts";
 import type { RunResult } from "../../results/run-result.ts";
+import type { Settings } from "../../settings/settings.ts";
 import type { ProcessExit, TimeLimits } from "./outcome.ts";
 import type { RunLog } from "./run-log.ts";
 

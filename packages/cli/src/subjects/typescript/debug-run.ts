@@ -1,9 +1,9 @@
-import type { Notifier } from "../../running/frontend.ts";
 import { spawn } from "node:child_process";
 import { formatSeconds, withScriptPositions } from "@raft-stress/results";
 import { wholeRun } from "@raft-stress/timeline";
 import { notDebuggable, parseBreakAt, sourceLines } from "../../options/break-at.ts";
 import { hasSameHashes } from "../../results/run-result.ts";
+import type { Notifier } from "../../running/frontend.ts";
 import { openSession } from "../../running/open-session.ts";
 import type { Debugging } from "../../running/subject.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";

@@ -1,16 +1,16 @@
 import type { OptionalMethod } from "@raft-stress/results";
-import { runTimeoutMs } from "../../options/settings.ts";
-import { typeScriptType } from "./subject-type.ts";
-import type { Settings } from "../../settings/settings.ts";
 import { registerSourceMap } from "@raft-stress/results";
 import type { TestInfo } from "../../jobs/select.ts";
 import { formatDuration } from "../../options/durations.ts";
+import { runTimeoutMs } from "../../options/settings.ts";
 import type { BatchEnd, Executor } from "../../running/executor.ts";
 import { codePosition } from "../../running/lost-run.ts";
 import { checkDescriptors, processors } from "../../running/machine-load.ts";
 import type { OpenRequest } from "../../running/request.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { raftFile } from "./loading/raft-file.ts";
+import { typeScriptType } from "./subject-type.ts";
 import { loadLimitMs } from "./workers/run-watch.ts";
 import type { WorkerSetup } from "./workers/task.ts";
 

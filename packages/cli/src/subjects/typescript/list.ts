@@ -1,9 +1,9 @@
-import type { Frontend } from "../../running/frontend.ts";
-import type { Listing } from "../../running/subject.ts";
 import { catalogue } from "../../jobs/catalogue.ts";
 import { selectTests, type TestInfo, tableLines, userSuite } from "../../jobs/select.ts";
+import type { Frontend } from "../../running/frontend.ts";
 import { openRequest } from "../../running/open-session.ts";
 import type { SessionRequest } from "../../running/request.ts";
+import type { Listing } from "../../running/subject.ts";
 import {
   implementationFiles,
   type SupportedTests,

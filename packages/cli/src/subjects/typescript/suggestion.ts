@@ -31,8 +31,7 @@ export function suggest(session: FinishedCommand): Suggestion | undefined {
   const { options, request, tests } = session;
   const { iter, race } = options;
   const part = options.raft === undefined ? undefined : nextPart(tests, catalogue);
-  if (part !== undefined)
-    return { why: "the remaining lab tests", patterns: [part] };
+  if (part !== undefined) return { why: "the remaining lab tests", patterns: [part] };
   const faultPatterns = [...new Set(tests.map(faultTestPattern))].filter(
     (name) => name !== undefined,
   );

@@ -1,9 +1,9 @@
 // The main thread's view of the tests from --tests. Their code runs only in the worker threads.
 
-import type { Settings } from "../../settings/settings.ts";
 import { type TestInfo, userSuite } from "../../jobs/select.ts";
 import type { Executor } from "../../running/executor.ts";
 import type { OpenRequest } from "../../running/request.ts";
+import type { Settings } from "../../settings/settings.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { implementationFiles, loadUserCode, startPool } from "./implementation.ts";
 

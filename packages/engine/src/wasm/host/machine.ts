@@ -1,5 +1,5 @@
-import type { EnvVariables } from "@raft-stress/system/variables";
 import { type Cipher, createCipheriv } from "node:crypto";
+import type { EnvVariables } from "@raft-stress/system/variables";
 import type { RunLayout } from "../../files/layout.ts";
 import type { SourcePaths } from "../../run/output.ts";
 import type { RunEnd } from "../../run/runner.ts";

@@ -3,7 +3,7 @@
 import type { ServerLabel } from "@raft-stress/go/diagnose";
 import { isSameServer, outermostOf, type RecordedRun } from "@raft-stress/go/explain";
 import type { ExecutionRecord } from "@raft-stress/go/recorder";
-import { explainingSteps, type ShownEvent, type Symptom } from "@raft-stress/results";
+import { explainingSteps, type ShownEvent, type Symptom, symptomOf } from "@raft-stress/results";
 import type { LayoutPart } from "@raft-stress/timeline";
 import { literalOf } from "../describe/steps.ts";
 import { absence } from "../run/tally.ts";
@@ -56,7 +56,7 @@ export function labelOf(
  */
 export function traceClues(evidence: RunEvidence, isUnsaved = false): Clues {
   const { run, failure, layout } = evidence;
-  const { symptom } = failure;
+  const symptom = symptomOf(failure);
   const all = explainingSteps(evidence.failure);
   // Of several similar steps, only the last is kept.
   const kindOf = ({ text }: ShownEvent) => (symptom ? text : text.replace(/^S\d+/, ""));

@@ -2,7 +2,6 @@
 
 import { isInRaftPackage, isSameServer, type RecordedRun } from "@raft-stress/go/explain";
 import type { ExecutionRecord } from "@raft-stress/go/recorder";
-import { findingOf } from "@raft-stress/results";
 import { absence } from "../run/tally.ts";
 import { indexOf, lengthOf } from "../run/values.ts";
 import { isStateWrite } from "../run/writes.ts";
@@ -47,7 +46,7 @@ export function unreadSnapshot(run: RecordedRun): Clues {
  * already cover all of them. The trace does not show snapshots that a server creates itself.
  */
 export function hasNothingToApply(evidence: RunEvidence): boolean {
-  const { server, part } = findingOf(evidence.failure, "explanation")?.stalled ?? {};
+  const { server, part } = evidence.failure.findings.explanation?.stalled ?? {};
   const last = evidence.run.last(labelOf(evidence, server) ?? null, "boot", "apply");
   return part === "lastApplied" && last?.kind === "boot" && !!lengthOf(last.persister?.snapshot);
 }

@@ -1,7 +1,6 @@
 // Finds where a cluster stalls, or sends too many requests.
 
 import { lineOf } from "@raft-stress/go/diagnose";
-import type { RecordedRun, Rpc } from "@raft-stress/go/explain";
 import {
   frameOf,
   framesOf,
@@ -9,15 +8,24 @@ import {
   isLeaderRequest,
   isRaftCall,
   isSameServer,
+  type RecordedRun,
+  type Rpc,
 } from "@raft-stress/go/explain";
 import type { ExecutionRecord } from "@raft-stress/go/recorder";
-import { findingOf } from "@raft-stress/results";
+import { symptomOf } from "@raft-stress/results";
 import { addTo } from "@raft-stress/system/groups";
 import { absence, tally } from "../run/tally.ts";
 import { fieldsOf } from "../run/values.ts";
 import { lastLowering, sinceBoot, writesTo } from "../run/writes.ts";
-import type { Clues, RunEvidence } from "./clues.ts";
-import { fieldNamesIn, isStatus, mergeClues, show, showDeciding } from "./clues.ts";
+import {
+  type Clues,
+  fieldNamesIn,
+  isStatus,
+  mergeClues,
+  type RunEvidence,
+  show,
+  showDeciding,
+} from "./clues.ts";
 import { labelOf } from "./raft.ts";
 
 /**
@@ -26,7 +34,7 @@ import { labelOf } from "./raft.ts";
  */
 export function stalledField(evidence: RunEvidence): Clues {
   const { run, failure, layout } = evidence;
-  const { server, part, peer } = findingOf(failure, "explanation")?.stalled ?? {};
+  const { server, part, peer } = failure.findings.explanation?.stalled ?? {};
   const last = run.ofServer(labelOf(evidence, server) ?? null).at(-1);
   if (part === undefined || !last?.server) return {};
   const writes = sinceBoot(run, last)
@@ -89,7 +97,7 @@ export function busiestSender(run: RecordedRun): Clues {
 export function stallFromRecords({ run, failure }: RunEvidence): Clues | undefined {
   // If a storm of service requests ended the run, Raft itself may be working correctly.
   const last = run.rpcOf(run.all("answer").at(-1));
-  if (failure.symptom?.kind === "eventStorm" && last?.answer && !isRaftCall(last.call))
+  if (symptomOf(failure)?.kind === "eventStorm" && last?.answer && !isRaftCall(last.call))
     return mergeClues(
       show(last.call),
       showDeciding(run.conditionBefore(last.answer)),

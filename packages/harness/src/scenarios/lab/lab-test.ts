@@ -1,7 +1,6 @@
-import type { OptionalMethod } from "@raft-stress/results";
-import type { ClusterSizes } from "@raft-stress/results";
 import type { KvModule } from "@raft-stress/kv/api";
 import type { Raft } from "@raft-stress/raft/api";
+import type { ClusterSizes, OptionalMethod } from "@raft-stress/results";
 import {
   type CoverageCounter,
   type Job,

@@ -1,9 +1,8 @@
-import type { Goal } from "@raft-stress/results";
 import { Buffer } from "node:buffer";
 import { sameCommand } from "@raft-stress/checks/invariants";
 import type { ExecutedStep, Step } from "@raft-stress/plans";
 import type { StartResult } from "@raft-stress/raft/api";
-import type { RandomStream } from "@raft-stress/results";
+import type { Goal, RandomStream } from "@raft-stress/results";
 import type { ServerList } from "@raft-stress/timeline";
 import type { Acceptance, SimCluster } from "../../cluster/cluster.ts";
 import type { CountedEvent } from "../../cluster/observer.ts";

@@ -1,4 +1,3 @@
-import type { IterationResult } from "../../../../results/src/run/simulated-run.ts";
 import { beforeAll, describe, expect, it } from "vitest";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { makeRaft } from "../../../../raft/src/index.ts";
@@ -6,6 +5,7 @@ import {
   type CoverageCounter,
   coverageKeys,
 } from "../../../../results/src/failure/coverage-counters.ts";
+import type { IterationResult } from "../../../../results/src/run/simulated-run.ts";
 import { beyondTests } from "../../../src/scenarios/beyond/index.ts";
 import { identity, run } from "../../support/runs.ts";
 

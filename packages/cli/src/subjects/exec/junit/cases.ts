@@ -1,5 +1,6 @@
 // Turns the elements of a JUnit report into results. There is no standard for retries, crashes and
 // unfinished tests, so this follows the reports of real runners that its tests have recorded.
+import { anyCause } from "@raft-stress/go/diagnose";
 import type { RunFailure } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
 import type { XmlElement } from "@rgrove/parse-xml";
@@ -12,7 +13,6 @@ import {
   narrowFailures,
   withoutMessage,
 } from "../failures/failures.ts";
-import { knownFailure } from "../failures/go-output.ts";
 import { isGenericSummary } from "../failures/messages.ts";
 import type { RunnerReport } from "../runners/report.ts";
 import { childrenOf, failuresOf, type TestCase } from "./xml.ts";
@@ -123,7 +123,7 @@ function failuresOfAttempt(
 function crashInSuiteOf({ parent }: XmlElement): string {
   if (!(parent && "attributes" in parent)) return "";
   if (!crashes.has(parent)) {
-    const crash = knownFailure(textOf(parent, "system-out", "system-err"));
+    const crash = anyCause(textOf(parent, "system-out", "system-err"));
     crashes.set(parent, crash?.id.location ? crash.reason : "");
   }
   return crashes.get(parent)!;

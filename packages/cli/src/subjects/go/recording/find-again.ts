@@ -1,10 +1,10 @@
 // Finds a failure again in the binary with code hooks, and saves that run beside the original log.
-import { headerFields } from "@raft-stress/results/stored";
-import { goType } from "../subject-type.ts";
+
 import { constants, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { formatSeed, isSameMessage, parseSeed, runSeed } from "@raft-stress/results";
+import { headerFields } from "@raft-stress/results/stored";
 import { isAccessible } from "@raft-stress/system/files";
 import { formatLogHeader, isLog } from "../../../results/log-file.ts";
 import { LogStore } from "../../../results/log-store.ts";
@@ -15,6 +15,7 @@ import { readText } from "../../../terminal/text-file.ts";
 import { seedLike } from "../branch-runs.ts";
 import { withoutLiterals } from "../comparable-output.ts";
 import type { GoRuns } from "../record-timeline.ts";
+import { goType } from "../subject-type.ts";
 import { discard, hasNoVerdict, type JudgedRun, type VirtualRuns } from "../virtual-runs.ts";
 
 export interface SoughtFailure extends Pick<RunResult, "job" | "variation"> {

@@ -1,8 +1,8 @@
 // Records the run of a log, for `logs`.
 
-import { userVariables } from "@raft-stress/system/variables";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { userVariables } from "@raft-stress/system/variables";
 import type { LogHeader } from "../../../results/log-file.ts";
 import type { OpenRequest } from "../../../running/request.ts";
 import type { Recorder } from "../../../running/subject.ts";

@@ -1,10 +1,14 @@
 // The possible results of the experiments on a Go test's failure, and the sentence for each.
 
-import type { Line } from "@raft-stress/results/variation";
-import { formatTimeOfDay, type StartWindow, type Variation } from "@raft-stress/engine/run/variation";
+import {
+  formatTimeOfDay,
+  type StartWindow,
+  type Variation,
+} from "@raft-stress/engine/run/variation";
 import { isUsersLine } from "@raft-stress/go/diagnose";
 import type { Proof } from "@raft-stress/results";
 import { pluralise } from "@raft-stress/results";
+import type { Line } from "@raft-stress/results/variation";
 import { formatDuration } from "../../../options/durations.ts";
 import { formatPercent } from "../../../results/statistics.ts";
 import type { ProvenLines } from "../../../running/reduction.ts";

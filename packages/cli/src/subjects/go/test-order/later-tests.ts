@@ -1,6 +1,6 @@
-import { readSource } from "../../../results/fingerprint/anchor.ts";
 import { join } from "node:path";
 import { entriesIn } from "@raft-stress/system/files";
+import { readSource } from "../../../results/fingerprint/anchor.ts";
 
 /** Returns the tests and examples of a package that `go test` starts only when a test has ended. */
 export function testsAfter(test: string, directory: string): ReadonlySet<string> {

@@ -1,7 +1,7 @@
-import type { TestOrder } from "@raft-stress/results/variation";
 import type { Variation } from "@raft-stress/go";
-import type { Settings } from "../../../settings/settings.ts";
+import type { TestOrder } from "@raft-stress/results/variation";
 import type { OpenRequest, Session } from "../../../running/request.ts";
+import type { Settings } from "../../../settings/settings.ts";
 import { UserError } from "../../../terminal/exit-codes.ts";
 
 /** Returns the part of a run's variation that all its repetitions and experiments start from. */

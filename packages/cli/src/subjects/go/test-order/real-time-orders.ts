@@ -1,10 +1,11 @@
 // Lets Go tests in real time share a process. Their binary is not patched, so they run in the order
 // of the sources, or in the one that -test.shuffle chooses.
-import type { TestOrder } from "@raft-stress/results/variation";
+
 import { cpSync, writeFileSync } from "node:fs";
 import { hasTestMain, sharingTests } from "@raft-stress/engine/arguments";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
+import type { TestOrder } from "@raft-stress/results/variation";
 import type { RunResult } from "../../../results/run-result.ts";
 import { withoutSecrets } from "../../../results/without-secrets.ts";
 import type { Batch, BatchEnd, Executor, OnResults } from "../../../running/executor.ts";

@@ -1,11 +1,12 @@
 // Decides which runs of a package's plain tests share a process. The jobs of its tests that have
 // the same iteration form a round.
-import { iterationsOf } from "../../../running/goal.ts";
-import { selectsSubtests } from "@raft-stress/results/variation";
-import type { TestOrder } from "@raft-stress/results/variation";
+
 import { formatSeed, type Job, parseSeed, runSeed } from "@raft-stress/results";
-import type { Settings } from "../../../settings/settings.ts";
+import type { TestOrder } from "@raft-stress/results/variation";
+import { selectsSubtests } from "@raft-stress/results/variation";
+import { iterationsOf } from "../../../running/goal.ts";
 import type { Session } from "../../../running/request.ts";
+import type { Settings } from "../../../settings/settings.ts";
 import {
   outcomesOf,
   type SharedFailure,

@@ -1,10 +1,11 @@
 // Decides which other tests share the process of a plain test's simulated run.
-import type { TestOrder } from "@raft-stress/results/variation";
+
 import { sharingTests } from "@raft-stress/engine/arguments";
 import type { GoRun } from "@raft-stress/go";
 import { describeProgress, describeStopPosition, SharedOutput } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
+import type { TestOrder } from "@raft-stress/results/variation";
 import { hexHash } from "@raft-stress/system/hash";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Session } from "../../../running/request.ts";

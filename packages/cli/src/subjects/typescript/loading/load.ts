@@ -1,10 +1,16 @@
-import type { ClockKind } from "@raft-stress/results";
-import type { OptionalMethod } from "@raft-stress/results";
 import { isBuiltin } from "node:module";
 import { Script } from "node:vm";
-import { type Ambient, addProjectOf, installAmbient, installForRealClock, missingModule, probe } from "@raft-stress/harness";
+import {
+  type Ambient,
+  addProjectOf,
+  installAmbient,
+  installForRealClock,
+  missingModule,
+  probe,
+} from "@raft-stress/harness";
 import type { KvModule } from "@raft-stress/kv/api";
 import type { MakeRaft, Raft } from "@raft-stress/raft/api";
+import type { ClockKind, OptionalMethod } from "@raft-stress/results";
 import { registerSourceMap } from "@raft-stress/results";
 import { addonLoaders } from "./addons.ts";
 import {

@@ -1,8 +1,8 @@
 // Executes runs that note the first time they take each branch of the user's code.
-import type { IterationResult } from "@raft-stress/results";
+
 import { runInThisContext } from "node:vm";
 import type { RunSettings } from "@raft-stress/harness";
-import type { BranchTrace, BranchVisit, Job } from "@raft-stress/results";
+import type { BranchTrace, BranchVisit, IterationResult, Job } from "@raft-stress/results";
 import type { RunResult } from "../../../results/run-result.ts";
 import { BranchHooks, type BranchSite, branchHookName } from "../loading/branch-hooks.ts";
 import type { BundledRaft } from "../loading/load.ts";
@@ -64,7 +64,9 @@ export class BranchTracer {
     const branches: BranchTrace = { visits: this.#visits, endMs: this.#simulation!.nowMs };
     this.#simulation = undefined;
     // Hooks move the columns of a stack and change V8's messages, and so the cause of an exception.
-    const hasStack = hooked.failure?.stack !== undefined || hooked.outcome === "crash";
+    const { failure, outcome } = hooked;
+    const isError = failure?.kind === "error" || failure?.kind === "other";
+    const hasStack = (isError && failure.stack !== undefined) || outcome === "crash";
     return { ...(hasStack ? await runPlain(job, settings) : hooked), branches };
   }
 }

@@ -1,9 +1,9 @@
-import type { ClockKind } from "@raft-stress/results";
-import { builtFile } from "../../../installation.ts";
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
+import type { ClockKind } from "@raft-stress/results";
 import { processStat } from "@raft-stress/system/processes";
+import { builtFile } from "../../../installation.ts";
 import type {
   Batch,
   BatchEnd,

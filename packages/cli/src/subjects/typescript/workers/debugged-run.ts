@@ -1,9 +1,9 @@
-import { builtFile } from "../../../installation.ts";
 import { fork } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Job } from "@raft-stress/results";
 import { Secrets } from "@raft-stress/results/secrets";
+import { builtFile } from "../../../installation.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import type { BundledRaft } from "../loading/load.ts";
 import { fixedEnvironment } from "./child-pool.ts";

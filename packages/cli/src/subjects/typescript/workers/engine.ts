@@ -1,4 +1,3 @@
-
 import { loadBundle } from "../../../bundles.ts";
 
 /** The code of a worker thread: the harness, the built-in Raft, and the loader for user code. */
@@ -18,10 +17,7 @@ export type Engine = Pick<
   Pick<typeof import("@raft-stress/raft"), "makeRaft" | "makeServiceRaft"> & {
     /** The built-in key/value service. */
     readonly kv: typeof import("@raft-stress/kv");
-  } & Pick<
-    typeof import("../loading/load.ts"),
-    "loadImplementation" | "loadService"
-  > &
+  } & Pick<typeof import("../loading/load.ts"), "loadImplementation" | "loadService"> &
   Pick<typeof import("../loading/load-tests.ts"), "loadTests">;
 
 export function loadEngine(): Engine {

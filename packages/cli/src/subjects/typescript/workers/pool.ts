@@ -1,4 +1,3 @@
-import { builtFile } from "../../../installation.ts";
 import { availableParallelism } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -6,6 +5,7 @@ import type { Worker } from "node:worker_threads";
 import type { Job } from "@raft-stress/results";
 import { Secrets } from "@raft-stress/results/secrets";
 import { Piscina } from "piscina";
+import { builtFile } from "../../../installation.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import { withoutSecrets } from "../../../results/without-secrets.ts";
 import type {

@@ -1,9 +1,9 @@
-import type { Engine } from "./engine.ts";
 import { relative } from "node:path";
 import { hexHash } from "@raft-stress/system/hash";
 import { withSlashes } from "@raft-stress/system/paths";
 import type { RunResult } from "../../../results/run-result.ts";
 import { readFilesRoot } from "../../../results/tested-files.ts";
+import type { Engine } from "./engine.ts";
 
 const hashes = new Map<string, readonly [name: string, hash: string]>();
 

@@ -1,12 +1,10 @@
-import type { IterationResult } from "@raft-stress/results";
-import { fileURLToPath } from "node:url";
-import { builtFile } from "../../../installation.ts";
-import { loadEngine } from "./engine.ts";
 import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
 import type { RunSettings } from "@raft-stress/harness";
-import type { Job } from "@raft-stress/results";
+import { type IterationResult, type Job, withObserved } from "@raft-stress/results";
 import type { RunEvidence } from "@raft-stress/results/facts";
 import type { Scope } from "@raft-stress/timeline";
+import { builtFile } from "../../../installation.ts";
 import { describeUserTest } from "../../../jobs/describe-tests.ts";
 import type { TestInfo } from "../../../jobs/select.ts";
 import { uncomparedFacts } from "../../../results/replica-facts.ts";
@@ -14,6 +12,7 @@ import type { RunResult } from "../../../results/run-result.ts";
 import type { Implementation } from "../loading/load.ts";
 import type { BranchTracer } from "./branch-tracer.ts";
 import type { ComparedRuns } from "./compared-runs.ts";
+import { loadEngine } from "./engine.ts";
 import { readFilesOf } from "./read-files.ts";
 import type { WorkerSetup } from "./task.ts";
 import { tuneEngine } from "./thread-settings.ts";
@@ -136,7 +135,7 @@ export async function loadSubject(
 function withCode(result: IterationResult): IterationResult {
   const { failure } = result;
   if (failure === undefined) return result;
-  return { ...result, failure: { ...failure, observed: { ...failure.observed, hasCode: true } } };
+  return { ...result, failure: withObserved(failure, { hasCode: true }) };
 }
 
 /** Loads the bundle that records timelines. */

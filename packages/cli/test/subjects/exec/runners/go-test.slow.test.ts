@@ -30,7 +30,10 @@ func TestEnd(t *testing.T) {
 }
 // Both tests run before either prints, so that their output is always mixed.
 var first, table = make(chan bool), make(chan bool)
-func meet(own, other chan bool) bool { if mode != "error" { return false }; close(own); <-other; return true }`,
+func meet(own, other chan bool) bool {
+  if mode == "error" { close(own); <-other }
+  return mode == "error"
+}`,
 });
 
 /** Returns the causes of a real `go test`, by their row. */

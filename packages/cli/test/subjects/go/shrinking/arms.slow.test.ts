@@ -1,7 +1,8 @@
 // The runs are made up, so that their true rates are known.
-import { formatSlowLines } from "../../../../../results/src/variation/slow-lines.ts";
+
 import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
+import { formatSlowLines } from "../../../../../results/src/variation/slow-lines.ts";
 import { Budget } from "../../../../src/running/budget.ts";
 import { Arm, failsMoreOften } from "../../../../src/subjects/go/shrinking/arms.ts";
 import { proofOf } from "../../../../src/subjects/go/shrinking/finding.ts";

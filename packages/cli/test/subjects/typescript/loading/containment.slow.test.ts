@@ -1,7 +1,7 @@
-import type { IterationResult } from "../../../../../results/src/run/simulated-run.ts";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { IterationResult } from "../../../../../results/src/run/simulated-run.ts";
 import { bundleRaft } from "../../../../src/subjects/typescript/loading/bundle.ts";
 import { logsIn, runLines, start } from "../../../support/command.ts";
 import { execute } from "../../../support/in-process.ts";
@@ -85,8 +85,8 @@ async function failureOf(source: string, archive = true) {
   }
   expect(passesAfterFailure).toBe(true);
   const { outcome, failure, log } = failed[0]!;
-  expect(failure!.atMs).toBeGreaterThanOrEqual(0);
-  expect(failure!.event).toBeGreaterThan(0);
+  expect(failure!.context.atMs).toBeGreaterThanOrEqual(0);
+  expect(failure!.context.event).toBeGreaterThan(0);
   return { outcome, reason: failure!.reason, log: log! };
 }
 

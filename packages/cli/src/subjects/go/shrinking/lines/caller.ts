@@ -1,9 +1,8 @@
 // Finds the callers of slow lines, which are often only a `Lock()` in a helper or in a library.
 
-import { formatSlowLines } from "@raft-stress/results/variation";
-import { isLine } from "@raft-stress/results/variation";
-import type { Line } from "@raft-stress/results/variation";
 import { isUsersLine } from "@raft-stress/go/diagnose";
+import type { Line } from "@raft-stress/results/variation";
+import { formatSlowLines, isLine } from "@raft-stress/results/variation";
 import type { SlowLinesFinding } from "../finding.ts";
 import { neededSwitches } from "./switches.ts";
 import type { SearchContext, TunedLine } from "./tuning.ts";

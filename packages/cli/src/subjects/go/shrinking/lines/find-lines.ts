@@ -1,9 +1,9 @@
 // Determines by experiment how the failure of a Go test depends on the goroutine schedule.
 
-import { formatSlowLines } from "@raft-stress/results/variation";
-import type { Line } from "@raft-stress/results/variation";
 import { formatTimeOfDay, type Variation } from "@raft-stress/engine/run/variation";
 import { isTesterFile, type Switches } from "@raft-stress/go";
+import type { Line } from "@raft-stress/results/variation";
+import { formatSlowLines } from "@raft-stress/results/variation";
 import type { ProvenLines } from "../../../../running/reduction.ts";
 import { Arm, failsMoreOften, reallyPasses } from "../arms.ts";
 import type { ExperimentFinding, SlowLinesFinding } from "../finding.ts";

@@ -1,6 +1,7 @@
 // Searches for the fewest lines at which goroutines must be delayed for most runs to fail.
-import type { SwitchedLine } from "@raft-stress/results/variation";
+
 import type { Switches } from "@raft-stress/go";
+import type { SwitchedLine } from "@raft-stress/results/variation";
 import { linesOfOtherRuns, neededLines } from "./switches.ts";
 import { goodScore, type LineCandidate, type SearchContext, tune } from "./tuning.ts";
 

@@ -1,9 +1,8 @@
 // Describes the lines at which goroutines are delayed.
 
-import type { Line } from "@raft-stress/results/variation";
-import type { SlowLine } from "@raft-stress/results/variation";
 import { isUsersLine, qualifiedLineOf } from "@raft-stress/go/diagnose";
 import { type Proof, shownPath } from "@raft-stress/results";
+import type { Line, SlowLine } from "@raft-stress/results/variation";
 import { readLines } from "@raft-stress/system/files";
 import type { TunedLine } from "./tuning.ts";
 
