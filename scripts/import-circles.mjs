@@ -1,11 +1,10 @@
 // Finds imports that run in a circle, also those of types, which the linter allows. A circle may
 // have up to three files of one folder. The folders of a package's src/ form no circle at all,
-// not even through a file directly in src/. The imports of packages/cli also keep to its layers.
+// not even through a file directly in src/.
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
-import { whyForbidden } from "./cli-layers.mjs";
 import { has } from "./programs.mjs";
 
 if (!has("git")) process.exit();
@@ -15,32 +14,19 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 
 const patterns = ["packages/*/src/*.ts", "packages/*/src/*.tsx"];
 const names = execFileSync("git", ["ls-files", ...patterns], { cwd: root, encoding: "utf8" });
-// The groups are `type` in an import of types alone, and the path.
-const anyImport = /(?:^(?:import|export) (type )?[^;"]*from |import\(\s*)"([.@][^"]+)"/gm;
-const all = names
+const localImport = /(?:^(?:import|export) [^;"]*from |import\(\s*)"(\.[^"]+)"/gm;
+const imports = names
   .split("\n")
   .filter((name) => name !== "")
   .flatMap((name) =>
-    [...readFileSync(join(root, name), "utf8").matchAll(anyImport)].map(([, type, path]) => {
-      const target = path.startsWith(".") ? posix.join(posix.dirname(name), path) : path;
-      return [name, target, type !== undefined];
-    }),
+    [...readFileSync(join(root, name), "utf8").matchAll(localImport)].map(([, path]) => [
+      name,
+      posix.join(posix.dirname(name), path),
+    ]),
   );
-const imports = all.filter(([, to]) => !to.startsWith("@")).map(([from, to]) => [from, to]);
-
-const cli = "packages/cli/src/";
-for (const [from, to, isType] of all.filter(([name]) => name.startsWith(cli))) {
-  const why = whyForbidden(from.replace(cli, ""), to.replace(cli, ""), isType);
-  if (why === undefined) continue;
-  console.log(`${from} must not import ${to}: ${why}; see scripts/cli-layers.mjs`);
-  process.exitCode = 1;
-}
 
 const folderOf = (name) => /^packages\/[\w-]+\/src\/[^/]+\//.exec(name)?.[0] ?? name;
-// bundles.ts names the types of the modules that it loads from a bundle, whatever their folder.
-const betweenFolders = imports
-  .filter(([from]) => from !== "packages/cli/src/bundles.ts")
-  .map((pair) => pair.map(folderOf));
+const betweenFolders = imports.map((pair) => pair.map(folderOf));
 const found = [
   ...circles(betweenFolders).filter((members) => members.some((name) => name.endsWith("/"))),
   ...circles(imports).filter(

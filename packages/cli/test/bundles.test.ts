@@ -2,7 +2,7 @@ import { execa } from "execa";
 import { expect, it } from "vitest";
 import { loadBundle, scriptOf } from "../src/bundles.ts";
 import { type Engine, loadEngine } from "../src/subjects/typescript/workers/engine.ts";
-import { newDirectory } from "./support/command.ts";
+import { newDirectory } from "./support/project.ts";
 
 const bundles = new URL("../dist/bundles.js", import.meta.url).href;
 

@@ -15,7 +15,7 @@ import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { CachedScript } from "../src/code-cache.ts";
-import { newDirectory } from "./support/command.ts";
+import { newDirectory } from "./support/project.ts";
 
 /** Creates a bundle without compiled code, as in an installed package, and an empty home. */
 function install() {

@@ -9,7 +9,6 @@ import {
   environment,
   fixtures,
   logsIn,
-  newDirectory,
   printed,
   type RunLine,
   runLines,
@@ -18,6 +17,7 @@ import {
 } from "./support/command.ts";
 import { execute } from "./support/in-process.ts";
 import { commandStart } from "./support/portable.ts";
+import { newDirectory } from "./support/project.ts";
 import { sometimesThrows } from "./support/small-rafts.ts";
 
 describe("a command that passes", () => {

@@ -18,7 +18,8 @@ import { has } from "../../../../scripts/programs.mjs";
 import { commitForLog, resetCommits } from "../../src/results/log-commits.ts";
 import { readHeader } from "../../src/sessions/replay/log-request.ts";
 import { codeOf } from "../../src/subjects/choose.ts";
-import { logsIn, newDirectory, start, until } from "../support/command.ts";
+import { logsIn, start, until } from "../support/command.ts";
+import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const author = ["-c", "user.name=A", "-c", "user.email=a@example.org", "-c", "maintenance.auto=0"];

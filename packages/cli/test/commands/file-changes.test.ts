@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
 import { watchChanges } from "../../src/commands/file-changes.ts";
-import { newDirectory } from "../support/command.ts";
+import { newDirectory } from "../support/project.ts";
 
 /** Returns a module whose tests have just started. */
 async function testedModule() {

@@ -6,9 +6,9 @@ import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import type { LogHeader } from "../../src/results/log-file.ts";
 import { logPaths } from "../../src/sessions/replay/paths.ts";
 import { mayBeCopyOf } from "../../src/subjects/go/locate.ts";
-import { logsIn, newDirectory, start } from "../support/command.ts";
+import { logsIn, start } from "../support/command.ts";
 import { asCommand, execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { election } from "../support/small-rafts.ts";
 
 const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");

@@ -17,8 +17,8 @@ import { programCommand } from "../../src/options/invocation.ts";
 import { shellWord } from "../../src/options/shell.ts";
 import { hideDirectory } from "../../src/results/local-notes.ts";
 import { relocated } from "../../src/results/relocate.ts";
-import { bin, environment, newDirectory } from "../support/command.ts";
-import { project } from "../support/project.ts";
+import { bin, environment } from "../support/command.ts";
+import { newDirectory, project } from "../support/project.ts";
 
 const programs = newDirectory();
 symlinkSync(bin, join(programs, "raft-stress"));

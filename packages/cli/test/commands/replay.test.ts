@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { run as replay } from "../../src/commands/replay.ts";
 import { completeOptions } from "../../src/options/complete.ts";
-import { newDirectory } from "../support/command.ts";
 import { asCommand } from "../support/in-process.ts";
+import { newDirectory } from "../support/project.ts";
 
 describe("replay rejects", () => {
   const chosen = completeOptions([]);

@@ -12,8 +12,7 @@ import { readAccepted } from "../../src/results/accepted/file.ts";
 import { testRecord, writeRecord } from "../../src/results/runs-record.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { codeOf } from "../../src/subjects/choose.ts";
-import { newDirectory } from "../support/command.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { finished, testInfo } from "../support/tests.ts";
 
 beforeEach(() => {

@@ -4,9 +4,9 @@ import { describe, expect, it } from "vitest";
 import { readOptions } from "../../src/commands/read-options.ts";
 import type { RawOptions } from "../../src/options/complete.ts";
 import { chooseCode } from "../../src/subjects/user-code.ts";
-import { logsIn, newDirectory, start } from "../support/command.ts";
+import { logsIn, start } from "../support/command.ts";
 import { asCommand, execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 
 const test = (...names: string[]) =>
   `package p\n\n${names.map((name) => `func ${name}(t *testing.T) {}\n`).join("")}`;

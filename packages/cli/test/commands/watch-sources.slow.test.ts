@@ -6,7 +6,8 @@ import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
 import { defaultOptions } from "../../src/options/scopes.ts";
 import { watchedFiles } from "../../src/subjects/go/watched-files.ts";
 import { goPlugins } from "../../src/subjects/go-kinds/plugins.ts";
-import { newDirectory, printed, start } from "../support/command.ts";
+import { printed, start } from "../support/command.ts";
+import { newDirectory } from "../support/project.ts";
 
 it("--watch survives a renamed test, and its reports say what is wrong", async () => {
   const cwd = newDirectory();

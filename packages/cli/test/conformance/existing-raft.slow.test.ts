@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { coverageKeys, invariantOf } from "@raft-stress/results";
 import { expect, it } from "vitest";
 import { bundle } from "../../testing/raft-thread.mjs";
-import { newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
+import { newDirectory } from "../support/project.ts";
 import { fileOf, jobsOf, runAll } from "../support/rafts.ts";
 
 type Edit = readonly [file: string, find: string, replacement: string];

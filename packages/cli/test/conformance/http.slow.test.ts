@@ -4,8 +4,9 @@ import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { bundle, RaftThread } from "../../testing/raft-thread.mjs";
-import { newDirectory, runLines, start } from "../support/command.ts";
+import { runLines, start } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
+import { newDirectory } from "../support/project.ts";
 import { fileOf, jobsOf } from "../support/rafts.ts";
 import { runBodies } from "../support/user-tests.ts";
 

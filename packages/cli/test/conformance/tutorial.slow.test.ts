@@ -4,7 +4,8 @@ import { beyondTests, labTests, paperTests } from "@raft-stress/harness";
 import { expect, it } from "vitest";
 import { scaled } from "../../../../scripts/test-parameters.mjs";
 import { bundle } from "../../testing/raft-thread.mjs";
-import { newDirectory, start } from "../support/command.ts";
+import { start } from "../support/command.ts";
+import { newDirectory } from "../support/project.ts";
 import { failures, fileOf, jobsOf, runAll } from "../support/rafts.ts";
 
 /** The sections of the tutorial, one for each part of the lab, and 2P. */

@@ -14,8 +14,9 @@ import {
   writeGeneratedModule,
 } from "../../../go/test/support/generated-programs.ts";
 import { testKinds } from "../../src/subjects/go-kinds/test-kinds.ts";
-import { logsIn, newDirectory } from "../support/command.ts";
+import { logsIn } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
+import { newDirectory } from "../support/project.ts";
 
 type Fields = Record<string, unknown>;
 

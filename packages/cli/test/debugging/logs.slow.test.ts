@@ -19,9 +19,10 @@ import { engines } from "../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { copyToEdit } from "../../../go/test/support/go-directories.ts";
 import { readCached, writeCached } from "../../src/debugging/cache.ts";
-import { logsIn, newDirectory } from "../support/command.ts";
+import { logsIn } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
+import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 /** Runs a test, and returns functions that ask its log. */

@@ -6,8 +6,8 @@ import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { LongRun } from "../../src/debugging/long-run.ts";
 import { Progress } from "../../src/debugging/progress.ts";
-import { newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
+import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 describe.runIf(has("linux", "go"))("through the command", () => {

@@ -8,9 +8,9 @@ import { has, pathOf } from "../../../../scripts/programs.mjs";
 import { engines } from "../../../../scripts/test-parameters.mjs";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
 import { searchLimits } from "../../src/subjects/go/recording/find-again.ts";
-import { logsIn, newDirectory } from "../support/command.ts";
+import { logsIn } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const oneRun = "--go . -n 1 -p 1 --seed 1 --schedules in-turn".split(" ");

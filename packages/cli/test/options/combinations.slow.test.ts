@@ -32,7 +32,7 @@ import { logRequest } from "../../src/sessions/replay/log-request.ts";
 import type { ChosenOptions } from "../../src/settings/chosen.ts";
 import { subjectTypeOf } from "../../src/subjects/choose.ts";
 import { UserError } from "../../src/terminal/exit-codes.ts";
-import { newDirectory } from "../support/command.ts";
+import { newDirectory } from "../support/project.ts";
 
 /** Two Go packages that exist, so that no replay looks for a package that has moved. */
 const [goPackage, otherPackage] = ["raft", "labrpc"].map((name) =>

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { commandLineSource, completeOptions, type RawOptions } from "../../src/options/complete.ts";
 import { frontendFor } from "../../src/reporter/frontend.ts";
-import { newDirectory } from "../support/command.ts";
+import { newDirectory } from "../support/project.ts";
 
 const optionsOf = (values: RawOptions) => completeOptions([commandLineSource(values)]).options;
 

@@ -4,7 +4,7 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { find, has, runner } from "../../../../scripts/programs.mjs";
 import { type Shell, shellWord, userShell } from "../../src/options/shell.ts";
-import { newDirectory } from "../support/command.ts";
+import { newDirectory } from "../support/project.ts";
 
 describe("a word", () => {
   it.each<[Shell, string, string]>([

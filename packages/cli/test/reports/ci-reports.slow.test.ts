@@ -5,9 +5,9 @@ import { has } from "../../../../scripts/programs.mjs";
 import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
 import { checkReportFiles } from "../../src/options/report-names.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
-import { newDirectory, start } from "../support/command.ts";
+import { start } from "../support/command.ts";
 import { markdownSummary, reportToGithub } from "../support/outputs.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { ending, type FakeRun, finished, someTests } from "../support/tests.ts";
 

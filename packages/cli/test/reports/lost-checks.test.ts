@@ -5,8 +5,8 @@ import { runLine } from "../../src/reports/json-lines.ts";
 import { laterTests, lostCheckLines } from "../../src/results/qualifications/lost-checks.ts";
 import { readEarlierRuns, testRecord, writeRecord } from "../../src/results/runs-record.ts";
 import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
-import { newDirectory } from "../support/command.ts";
 import { junitReport, summaryLine } from "../support/outputs.ts";
+import { newDirectory } from "../support/project.ts";
 import { ending, finished, someTests } from "../support/tests.ts";
 
 it("says how to get the tests that a runner has left out after a failure", () => {

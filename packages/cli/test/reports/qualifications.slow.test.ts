@@ -15,7 +15,7 @@ import type { RunResult } from "../../src/results/run-result.ts";
 import { readEarlierRuns, testRecord, writeRecord } from "../../src/results/runs-record.ts";
 import { count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
 import { exitStatus, unmetRequirements } from "../../src/running/conclusion.ts";
-import { newDirectory, start } from "../support/command.ts";
+import { start } from "../support/command.ts";
 import {
   closingLines,
   junitReport,
@@ -23,7 +23,7 @@ import {
   reportToGithub,
   summaryLine,
 } from "../support/outputs.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { ending, finished, someTests } from "../support/tests.ts";
 

@@ -5,17 +5,10 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { unmetRequirements } from "../../src/running/conclusion.ts";
-import {
-  newDirectory,
-  runLines,
-  skipAhead,
-  start,
-  until,
-  withDeadlineWhen,
-} from "../support/command.ts";
+import { runLines, skipAhead, start, until, withDeadlineWhen } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { nodeScript } from "../support/portable.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { finished, someTests } from "../support/tests.ts";
 
 it("a test that --for leaves no time for is named", async () => {

@@ -5,7 +5,7 @@ import { execa } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { testedCommit } from "../../src/results/history/file.ts";
-import { newDirectory } from "../support/command.ts";
+import { newDirectory } from "../support/project.ts";
 
 /** Returns a repository whose index Git would like to refresh, because a file has a new time. */
 async function repository() {

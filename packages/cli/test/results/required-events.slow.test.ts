@@ -12,9 +12,8 @@ import { clusterScenarios } from "../../../go-servers/src/scenarios.ts";
 import { withSkippedFaultTests } from "../../src/results/fault-tests.ts";
 import { qualificationsOf } from "../../src/results/qualifications/list.ts";
 import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
-import { newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { finished, someTests } from "../support/tests.ts";
 

@@ -5,10 +5,10 @@ import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { newDirectory, runLines } from "../support/command.ts";
+import { runLines } from "../support/command.ts";
 import { type ExecutionOptions, execute } from "../support/in-process.ts";
 import { nodeScript } from "../support/portable.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 
 const token = "made-up-token-4711";
 

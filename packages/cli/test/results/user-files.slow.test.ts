@@ -21,8 +21,9 @@ import { writeRecord } from "../../src/results/runs-record.ts";
 import { readTrials, saveTrials } from "../../src/subjects/go/shrinking/trial-store.ts";
 import { keepBinary } from "../../src/subjects/process/kept-binary.ts";
 import { unwrittenSentences } from "../../src/terminal/unwritten-files.ts";
-import { newDirectory, start } from "../support/command.ts";
+import { start } from "../support/command.ts";
 import { nodeScript } from "../support/portable.ts";
+import { newDirectory } from "../support/project.ts";
 import { obstacles, plant, stateOf } from "../support/user-files.ts";
 
 const failing = ["--exec", nodeScript("process.exit(1)"), "T", "-n", "1"];

@@ -18,13 +18,12 @@ import { FinishedIterations } from "../../src/reports/run-recorder.ts";
 import {
   type CommandOptions,
   countReads,
-  newDirectory,
   runLines,
   start as startWithSeed,
   until,
 } from "../support/command.ts";
 import { execute as executeWithSeed } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { sometimesThrows } from "../support/small-rafts.ts";
 
 /** A directory records the seed of its runs, so these commands do not get the fixed one. */

@@ -13,9 +13,9 @@ import { readPaths } from "../../src/sessions/tested-code/read-files.ts";
 import { execSubject } from "../../src/subjects/exec/subject.ts";
 import { execType } from "../../src/subjects/exec/subject-type.ts";
 import { changedVariables, variablesIn } from "../../src/subjects/process/variables.ts";
-import { logsIn, newDirectory } from "../support/command.ts";
+import { logsIn } from "../support/command.ts";
 import { asCommand, execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 function failureIn(directory: string) {

@@ -1,10 +1,10 @@
-import { mkdtempSync, readdirSync, renameSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
+import { newDirectory } from "./project.ts";
 
 export const bin = fileURLToPath(new URL("../../bin/raft-stress.mjs", import.meta.url));
 
@@ -24,11 +24,6 @@ export const fixtures = {
   throws: path(new URL("../fixtures/throws.mjs", import.meta.url)),
   throwsOnLoad: path(new URL("../fixtures/throws-on-load.mjs", import.meta.url)),
 };
-
-/** Returns an empty folder. scripts/test-setup.mjs removes it after all tests. */
-export function newDirectory(): string {
-  return mkdtempSync(join(tmpdir(), "raft-stress-"));
-}
 
 /** Returns the names of the logs in a directory, except those of shortened runs. */
 export function logsIn(directory: string): string[] {

@@ -3,7 +3,8 @@
 import { setNamedBuiltIns } from "../../src/options/invocation.ts";
 import { runProgram } from "../../src/program.ts";
 import { describeError } from "../../src/terminal/error-text.ts";
-import { bin, type CommandOptions, environment, newDirectory } from "./command.ts";
+import { bin, type CommandOptions, environment } from "./command.ts";
+import { newDirectory } from "./project.ts";
 
 export type ExecutionOptions = Pick<CommandOptions, "cwd" | "env">;
 

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import { shQuote } from "../../src/options/shell.ts";
-import { newDirectory } from "./command.ts";
+import { newDirectory } from "./project.ts";
 
 const isWindows = process.platform === "win32";
 

@@ -1,6 +1,11 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { newDirectory } from "./command.ts";
+
+/** Returns an empty folder. scripts/test-setup.mjs removes it after all tests. */
+export function newDirectory(): string {
+  return mkdtempSync(join(tmpdir(), "raft-stress-"));
+}
 
 /** Creates a directory with these files, given by their relative paths. Returns its path. */
 export function project(files: Readonly<Record<string, string>>): string {

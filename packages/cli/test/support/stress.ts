@@ -1,7 +1,8 @@
 import { createRequire } from "node:module";
 import type * as api from "../../src/api/stress.ts";
 import type { StressOptions } from "../../src/api/types.ts";
-import { environment, newDirectory } from "./command.ts";
+import { environment } from "./command.ts";
+import { newDirectory } from "./project.ts";
 import { fileOf } from "./rafts.ts";
 
 /** The main export of the package. */

@@ -11,13 +11,12 @@ import {
   environment,
   fixtures,
   logsIn,
-  newDirectory,
   printed,
   secondSignal,
   start,
   until,
 } from "../support/command.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { countsRefusals } from "../support/small-rafts.ts";
 

@@ -4,9 +4,8 @@ import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { bundleRaft } from "../../src/subjects/typescript/loading/bundle.ts";
 import { parseJson } from "../../src/terminal/text-file.ts";
-import { newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
+import { newDirectory, project } from "../support/project.ts";
 import { election } from "../support/small-rafts.ts";
 
 const cwd = newDirectory();

@@ -3,9 +3,8 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
+import { newDirectory, project } from "../../support/project.ts";
 
 function checkout() {
   // The history names a single Go package after its folder.

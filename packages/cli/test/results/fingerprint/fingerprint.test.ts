@@ -14,7 +14,7 @@ import fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import { matchesPattern } from "../../../../results/src/identity/pattern.ts";
 import { failingCode } from "../../../src/results/fingerprint/anchor.ts";
-import { newDirectory } from "../../support/command.ts";
+import { newDirectory } from "../../support/project.ts";
 
 const seeded = { seed: 1, numRuns: 200 };
 const masked = (text: string) => causeOf(text, undefined).cause;

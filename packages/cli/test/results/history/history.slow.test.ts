@@ -7,9 +7,10 @@ import { changeLine, changesOf } from "../../../src/results/history/changes.ts";
 import { appendHistory, readHistory } from "../../../src/results/history/file.ts";
 import { ratesOf } from "../../../src/results/history/rates.ts";
 import { returnLine } from "../../../src/results/history/returns.ts";
-import { fixtures, newDirectory, start } from "../../support/command.ts";
+import { fixtures, start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { nodeScript } from "../../support/portable.ts";
+import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 function night(day: number, more: Partial<HistoryEntry> = {}): HistoryEntry {

@@ -13,8 +13,9 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { binomialTail } from "../../../src/results/significance.ts";
 import { bisectRule, runsAtGood } from "../../../src/sessions/bisect/bisect-rule.ts";
-import { fixtures, newDirectory, start } from "../../support/command.ts";
+import { fixtures, start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
+import { newDirectory } from "../../support/project.ts";
 
 describe("the runs of a step", () => {
   it.each([20, 200, 20_000])("allow for a rare failure that GOOD has not shown in %i", (total) => {

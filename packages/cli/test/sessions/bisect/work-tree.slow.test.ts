@@ -15,7 +15,7 @@ import { has } from "../../../../../scripts/programs.mjs";
 import { defaultOptions } from "../../../src/options/scopes.ts";
 import { Repository } from "../../../src/sessions/bisect/repository.ts";
 import { WorkTree } from "../../../src/sessions/bisect/work-tree.ts";
-import { newDirectory } from "../../support/command.ts";
+import { newDirectory } from "../../support/project.ts";
 
 const author = ["-c", "user.name=A", "-c", "user.email=a@example.org"];
 const git = (cwd: string, ...words: string[]) => execaSync("git", [...author, ...words], { cwd });

@@ -4,7 +4,7 @@ import type { TracedJob } from "../../../src/running/branch-runs.ts";
 import { Budget } from "../../../src/running/budget.ts";
 import { type Gathered, gather, type Search } from "../../../src/sessions/branches/gather.ts";
 import { readGathered, saveGathered } from "../../../src/sessions/branches/store.ts";
-import { newDirectory } from "../../support/command.ts";
+import { newDirectory } from "../../support/project.ts";
 
 const seed = "0000000000000001";
 const branch = { id: "a", decision: "a", place: "a.go:1", function: "f" };

@@ -14,14 +14,13 @@ import {
   type CommandOptions,
   fixtures,
   logsIn,
-  newDirectory,
   printed,
   runLines,
   start,
   until,
 } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
+import { newDirectory, project } from "../../support/project.ts";
 import { TestRedis } from "../../support/redis.ts";
 
 let redis: TestRedis;

@@ -6,7 +6,6 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import {
   countRuns,
-  newDirectory,
   overload,
   printed,
   runLines,
@@ -15,6 +14,7 @@ import {
 } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { exitWith, nodeScript } from "../../support/portable.ts";
+import { newDirectory } from "../../support/project.ts";
 
 /** Returns a command that runs a script with `sh`. The script must not contain a single quote. */
 const sh = (script: string) => `sh -c '${script}'`;

@@ -3,9 +3,9 @@ import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { followAnchors, lineNamer } from "../../../src/subjects/go/anchors.ts";
-import { newDirectory, start } from "../../support/command.ts";
+import { start } from "../../support/command.ts";
 import { slashed } from "../../support/portable.ts";
-import { project } from "../../support/project.ts";
+import { newDirectory, project } from "../../support/project.ts";
 
 it.each([
   ["count() read() unlock() write() unlock()", "has moved to line 4"],

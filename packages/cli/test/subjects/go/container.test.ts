@@ -3,7 +3,8 @@ import { basename, join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { shellWord } from "../../../src/options/shell.ts";
 import { containerCommand } from "../../../src/subjects/go/container.ts";
-import { newDirectory, start } from "../../support/command.ts";
+import { start } from "../../support/command.ts";
+import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const dockerfile = readFileSync(fileOf("packages/cli/templates/container/Dockerfile"), "utf8");

@@ -8,13 +8,12 @@ import { engines, scaled } from "../../../../../scripts/test-parameters.mjs";
 import {
   bin,
   environment,
-  newDirectory,
   runLines,
   start as startAsAnyone,
   until,
 } from "../../support/command.ts";
 import { asOrdinaryUser } from "../../support/ordinary-user.ts";
-import { project } from "../../support/project.ts";
+import { newDirectory, project } from "../../support/project.ts";
 
 const through = asOrdinaryUser();
 const start: typeof startAsAnyone = (args, options) => startAsAnyone(args, { ...options, through });

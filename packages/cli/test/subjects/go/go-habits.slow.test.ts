@@ -16,15 +16,9 @@ import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { anyCause } from "../../../../go/src/verdict/any-cause.ts";
 import { withProgress } from "../../../src/subjects/go/go-package.ts";
-import {
-  bin,
-  type CommandOptions,
-  environment,
-  newDirectory,
-  runLines,
-} from "../../support/command.ts";
+import { bin, type CommandOptions, environment, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
+import { newDirectory, project } from "../../support/project.ts";
 import { standalone } from "../../support/standalone.ts";
 
 const habits = standalone("packages/go/test/fixtures/habits");

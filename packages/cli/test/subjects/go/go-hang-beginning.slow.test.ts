@@ -4,8 +4,8 @@ import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { reportsIn } from "../../reports/truth/recording.ts";
-import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
+import { newDirectory } from "../../support/project.ts";
 
 describe.runIf(has("linux", "go"))("a lab that hangs", () => {
   it.each(engines)("is explained where the hang began, on %s", async (engine) => {

@@ -8,9 +8,9 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { BaseRunner } from "../../../../engine/src/run/base-runner.ts";
 import { testKinds } from "../../../src/subjects/go-kinds/test-kinds.ts";
-import { bin, environment, logsIn, newDirectory, runLines } from "../../support/command.ts";
+import { bin, environment, logsIn, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
+import { newDirectory, project } from "../../support/project.ts";
 
 const source = `package limits
 

@@ -6,8 +6,8 @@ import { compileTests, GoRunner } from "@raft-stress/go";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { testKinds } from "../../../src/subjects/go-kinds/test-kinds.ts";
-import { newDirectory } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
+import { newDirectory } from "../../support/project.ts";
 
 const directory = join(import.meta.dirname, "../../fixtures/go-reports");
 const tags = "simulated";

@@ -15,7 +15,7 @@ import {
   type VirtualExecutorDependencies,
 } from "../../../src/subjects/go/virtual-executor.ts";
 import type { JudgedRun } from "../../../src/subjects/go/virtual-runs.ts";
-import { newDirectory } from "../../support/command.ts";
+import { newDirectory } from "../../support/project.ts";
 
 const job: Job = { test: "TestA", iteration: 0, seed: "0000000000000001" };
 const evidence = { code: "user", hasEnded: true, checks: [] } as const;

@@ -9,13 +9,13 @@ import {
   bin,
   environment,
   fixtures,
-  newDirectory,
   smallProc,
   start,
   stopOnce,
   until,
   waitForRun,
 } from "../../support/command.ts";
+import { newDirectory } from "../../support/project.ts";
 
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
 

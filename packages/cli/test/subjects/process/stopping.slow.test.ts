@@ -6,7 +6,6 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import {
   environment,
-  newDirectory,
   printed,
   runLines,
   secondSignal,
@@ -15,6 +14,7 @@ import {
   until,
   waitForRun,
 } from "../../support/command.ts";
+import { newDirectory } from "../../support/project.ts";
 
 /** Returns a number of seconds that no other test sleeps, to find the processes of a test. */
 const oddSeconds = (tag: number) => `${4000 + tag}.${process.pid}`;

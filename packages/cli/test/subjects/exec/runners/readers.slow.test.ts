@@ -13,10 +13,9 @@ import { failuresIn, failuresOfProcess } from "../../../../src/subjects/exec/fai
 import { judgeRun } from "../../../../src/subjects/exec/judge-run.ts";
 import { junitReader } from "../../../../src/subjects/exec/junit/xml.ts";
 import { vitest as vitestRunner } from "../../../../src/subjects/exec/runners/vitest.ts";
-import { newDirectory } from "../../../support/command.ts";
 import { execute } from "../../../support/in-process.ts";
 import { exitWith } from "../../../support/portable.ts";
-import { project } from "../../../support/project.ts";
+import { newDirectory, project } from "../../../support/project.ts";
 import { fileOf } from "../../../support/rafts.ts";
 import { recordingsOf } from "./recordings.ts";
 

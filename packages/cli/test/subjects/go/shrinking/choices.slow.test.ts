@@ -7,9 +7,9 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
 import { engines, sample } from "../../../../../../scripts/test-parameters.mjs";
 import { testKinds } from "../../../../src/subjects/go-kinds/test-kinds.ts";
-import { newDirectory } from "../../../support/command.ts";
 import { unhurried } from "../../../support/flaky.ts";
 import { execute } from "../../../support/in-process.ts";
+import { newDirectory } from "../../../support/project.ts";
 import { standalone } from "../../../support/standalone.ts";
 
 const directory = join(standalone("packages/go/test/fixtures/proofs"), "module/choices");

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { clauseOf, sleepAdvice } from "../../../../src/subjects/go/shrinking/lines/wording.ts";
-import { newDirectory } from "../../../support/command.ts";
+import { newDirectory } from "../../../support/project.ts";
 
 const sleep = "time.Sleep(time.Millisecond)";
 

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import type { Failure } from "@raft-stress/results";
 import { expect, it } from "vitest";
 import { bundle } from "../../../../testing/raft-thread.mjs";
-import { newDirectory } from "../../../support/command.ts";
+import { newDirectory } from "../../../support/project.ts";
 import { fileOf, jobsOf, runAll } from "../../../support/rafts.ts";
 
 const callbacks = "examples/callbacks/raft.cjs";

@@ -5,7 +5,8 @@ import { registerSourceMap } from "@raft-stress/results";
 import { expect, it } from "vitest";
 import { slowestRunProfiler } from "../../../../src/subjects/typescript/slowest-runs.ts";
 import { describeHotFunctions } from "../../../../src/subjects/typescript/workers/hot-functions.ts";
-import { newDirectory, start } from "../../../support/command.ts";
+import { start } from "../../../support/command.ts";
+import { newDirectory } from "../../../support/project.ts";
 import { finished } from "../../../support/tests.ts";
 
 const script = "raft-stress:/profiled.ts";
