@@ -112,6 +112,9 @@ importers:
       '@raft-stress/checks':
         specifier: 2.1.0
         version: link:../checks
+      '@raft-stress/debugging':
+        specifier: 2.1.0
+        version: link:../debugging
       '@raft-stress/engine':
         specifier: 2.1.0
         version: link:../engine
@@ -130,18 +133,90 @@ importers:
       '@raft-stress/kv':
         specifier: 2.1.0
         version: link:../kv
+      '@raft-stress/options':
+        specifier: 2.1.0
+        version: link:../options
       '@raft-stress/plans':
         specifier: 2.1.0
         version: link:../plans
       '@raft-stress/raft':
         specifier: 2.1.0
         version: link:../raft
+      '@raft-stress/remote':
+        specifier: 2.1.0
+        version: link:../remote
+      '@raft-stress/replay':
+        specifier: 2.1.0
+        version: link:../replay
       '@raft-stress/report':
         specifier: 2.1.0
         version: link:../report
       '@raft-stress/results':
         specifier: 2.1.0
         version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
+      '@raft-stress/timeline':
+        specifier: 2.1.0
+        version: link:../timeline
+      '@raft-stress/typescript':
+        specifier: 2.1.0
+        version: link:../typescript
+      bullmq:
+        specifier: 6.7.12
+        version: 6.7.12(ioredis@6.2.0)
+      chokidar:
+        specifier: 6.0.1
+        version: 6.0.1
+      commander:
+        specifier: 14.0.3
+        version: 14.0.3
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
+      execa:
+        specifier: 9.6.1
+        version: 9.6.1
+      github-slugger:
+        specifier: 2.0.0
+        version: 2.0.0
+      ioredis:
+        specifier: 6.2.0
+        version: 6.2.0
+      marked:
+        specifier: 18.4.5
+        version: 18.4.5
+      ora:
+        specifier: 9.4.1
+        version: 9.4.1
+      wrap-ansi:
+        specifier: 10.0.2
+        version: 10.0.2
+
+  packages/debugging:
+    devDependencies:
+      '@raft-stress/checks':
+        specifier: 2.1.0
+        version: link:../checks
+      '@raft-stress/options':
+        specifier: 2.1.0
+        version: link:../options
+      '@raft-stress/replay':
+        specifier: 2.1.0
+        version: link:../replay
+      '@raft-stress/report':
+        specifier: 2.1.0
+        version: link:../report
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
       '@raft-stress/system':
         specifier: 2.1.0
         version: link:../system
@@ -164,6 +239,30 @@ importers:
         specifier: 5.3.2
         version: 5.3.2
 
+  packages/exec:
+    devDependencies:
+      '@raft-stress/go-output':
+        specifier: 2.1.0
+        version: link:../go-output
+      '@raft-stress/processes':
+        specifier: 2.1.0
+        version: link:../processes
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
+      '@rgrove/parse-xml':
+        specifier: 4.2.3
+        version: 4.2.3
+      execa:
+        specifier: 9.6.1
+        version: 9.6.1
+
   packages/go:
     devDependencies:
       '@raft-stress/checks':
@@ -172,15 +271,24 @@ importers:
       '@raft-stress/engine':
         specifier: 2.1.0
         version: link:../engine
+      '@raft-stress/go-output':
+        specifier: 2.1.0
+        version: link:../go-output
       '@raft-stress/plans':
         specifier: 2.1.0
         version: link:../plans
+      '@raft-stress/processes':
+        specifier: 2.1.0
+        version: link:../processes
       '@raft-stress/raft':
         specifier: 2.1.0
         version: link:../raft
       '@raft-stress/results':
         specifier: 2.1.0
         version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
       '@raft-stress/system':
         specifier: 2.1.0
         version: link:../system
@@ -202,12 +310,21 @@ importers:
       '@raft-stress/go':
         specifier: 2.1.0
         version: link:../go
+      '@raft-stress/go-output':
+        specifier: 2.1.0
+        version: link:../go-output
       '@raft-stress/plans':
         specifier: 2.1.0
         version: link:../plans
+      '@raft-stress/processes':
+        specifier: 2.1.0
+        version: link:../processes
       '@raft-stress/results':
         specifier: 2.1.0
         version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
       '@raft-stress/system':
         specifier: 2.1.0
         version: link:../system
@@ -217,6 +334,15 @@ importers:
       piscina:
         specifier: 5.3.2
         version: 5.3.2
+
+  packages/go-output:
+    devDependencies:
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
 
   packages/go-servers:
     devDependencies:
@@ -229,15 +355,24 @@ importers:
       '@raft-stress/go':
         specifier: 2.1.0
         version: link:../go
+      '@raft-stress/go-output':
+        specifier: 2.1.0
+        version: link:../go-output
       '@raft-stress/plans':
         specifier: 2.1.0
         version: link:../plans
+      '@raft-stress/processes':
+        specifier: 2.1.0
+        version: link:../processes
       '@raft-stress/raft':
         specifier: 2.1.0
         version: link:../raft
       '@raft-stress/results':
         specifier: 2.1.0
         version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
       '@raft-stress/system':
         specifier: 2.1.0
         version: link:../system
@@ -268,6 +403,9 @@ importers:
       '@raft-stress/timeline':
         specifier: 2.1.0
         version: link:../timeline
+      memfs:
+        specifier: 4.80.1
+        version: 4.80.1
 
   packages/kv:
     devDependencies:
@@ -275,34 +413,151 @@ importers:
         specifier: 2.1.0
         version: link:../raft
 
+  packages/options:
+    devDependencies:
+      '@raft-stress/engine':
+        specifier: 2.1.0
+        version: link:../engine
+      '@raft-stress/exec':
+        specifier: 2.1.0
+        version: link:../exec
+      '@raft-stress/go':
+        specifier: 2.1.0
+        version: link:../go
+      '@raft-stress/go-labs':
+        specifier: 2.1.0
+        version: link:../go-labs
+      '@raft-stress/go-servers':
+        specifier: 2.1.0
+        version: link:../go-servers
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
+      '@raft-stress/typescript':
+        specifier: 2.1.0
+        version: link:../typescript
+      bytes:
+        specifier: 3.1.2
+        version: 3.1.2
+
   packages/plans:
     devDependencies:
       '@raft-stress/results':
         specifier: 2.1.0
         version: link:../results
 
+  packages/processes:
+    devDependencies:
+      '@raft-stress/go-output':
+        specifier: 2.1.0
+        version: link:../go-output
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
+      execa:
+        specifier: 9.6.1
+        version: 9.6.1
+
   packages/raft: {}
+
+  packages/remote:
+    devDependencies:
+      '@raft-stress/options':
+        specifier: 2.1.0
+        version: link:../options
+      '@raft-stress/processes':
+        specifier: 2.1.0
+        version: link:../processes
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
+      '@raft-stress/typescript':
+        specifier: 2.1.0
+        version: link:../typescript
+      bullmq:
+        specifier: 6.7.12
+        version: 6.7.12(ioredis@6.2.0)
+      ioredis:
+        specifier: 6.2.0
+        version: 6.2.0
+
+  packages/replay:
+    devDependencies:
+      '@raft-stress/engine':
+        specifier: 2.1.0
+        version: link:../engine
+      '@raft-stress/options':
+        specifier: 2.1.0
+        version: link:../options
+      '@raft-stress/report':
+        specifier: 2.1.0
+        version: link:../report
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
 
   packages/report:
     devDependencies:
       '@raft-stress/checks':
         specifier: 2.1.0
         version: link:../checks
+      '@raft-stress/go-output':
+        specifier: 2.1.0
+        version: link:../go-output
+      '@raft-stress/options':
+        specifier: 2.1.0
+        version: link:../options
       '@raft-stress/raft':
         specifier: 2.1.0
         version: link:../raft
       '@raft-stress/results':
         specifier: 2.1.0
         version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
       '@raft-stress/timeline':
         specifier: 2.1.0
         version: link:../timeline
       '@types/prismjs':
         specifier: 1.26.5
         version: 1.26.5
+      cli-table3:
+        specifier: 0.6.5
+        version: 0.6.5
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
+      picocolors:
+        specifier: 1.1.1
+        version: 1.1.1
       preact:
         specifier: 11.3.0
         version: 11.3.0
@@ -325,7 +580,47 @@ importers:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
 
-  packages/system: {}
+  packages/runner:
+    devDependencies:
+      '@raft-stress/checks':
+        specifier: 2.1.0
+        version: link:../checks
+      '@raft-stress/plans':
+        specifier: 2.1.0
+        version: link:../plans
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
+      '@raft-stress/timeline':
+        specifier: 2.1.0
+        version: link:../timeline
+      execa:
+        specifier: 9.6.1
+        version: 9.6.1
+      fastest-levenshtein:
+        specifier: 1.0.16
+        version: 1.0.16
+      jsonc-parser:
+        specifier: 3.3.1
+        version: 3.3.1
+
+  packages/system:
+    devDependencies:
+      '@exodus/bytes':
+        specifier: 1.16.0
+        version: 1.16.0
+      execa:
+        specifier: 9.6.1
+        version: 9.6.1
+      jsonc-parser:
+        specifier: 3.3.1
+        version: 3.3.1
+      parse-duration:
+        specifier: 2.1.11
+        version: 2.1.11
 
   packages/timeline:
     devDependencies:
@@ -335,6 +630,51 @@ importers:
       '@raft-stress/system':
         specifier: 2.1.0
         version: link:../system
+
+  packages/typescript:
+    devDependencies:
+      '@raft-stress/checks':
+        specifier: 2.1.0
+        version: link:../checks
+      '@raft-stress/harness':
+        specifier: 2.1.0
+        version: link:../harness
+      '@raft-stress/kv':
+        specifier: 2.1.0
+        version: link:../kv
+      '@raft-stress/plans':
+        specifier: 2.1.0
+        version: link:../plans
+      '@raft-stress/raft':
+        specifier: 2.1.0
+        version: link:../raft
+      '@raft-stress/results':
+        specifier: 2.1.0
+        version: link:../results
+      '@raft-stress/runner':
+        specifier: 2.1.0
+        version: link:../runner
+      '@raft-stress/system':
+        specifier: 2.1.0
+        version: link:../system
+      '@raft-stress/timeline':
+        specifier: 2.1.0
+        version: link:../timeline
+      acorn:
+        specifier: 8.19.0
+        version: 8.19.0
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
+      execa:
+        specifier: 9.6.1
+        version: 9.6.1
+      hash-wasm:
+        specifier: 4.13.0
+        version: 4.13.0
+      piscina:
+        specifier: 5.3.2
+        version: 5.3.2
 
   tools:
     devDependencies:
@@ -2875,8 +3215,7 @@ snapshots:
       '@fastify/forwarded': 3.1.2
       ipaddr.js: 2.5.0
 
-  '@ioredis/commands@2.4.0':
-    optional: true
+  '@ioredis/commands@2.4.0': {}
 
   '@jridgewell/sourcemap-codec@1.6.0': {}
 
@@ -3526,7 +3865,6 @@ snapshots:
       tslib: 2.9.1
     optionalDependencies:
       ioredis: 6.2.0
-    optional: true
 
   bytes@3.1.2: {}
 
@@ -3583,7 +3921,6 @@ snapshots:
   cron-parser@5.10.7:
     dependencies:
       luxon: 3.7.2
-    optional: true
 
   cross-spawn@7.0.6:
     dependencies:
@@ -3597,8 +3934,7 @@ snapshots:
 
   delayed-stream@1.0.0: {}
 
-  denque@2.1.0:
-    optional: true
+  denque@2.1.0: {}
 
   depd@2.0.0: {}
 
@@ -3923,7 +4259,6 @@ snapshots:
       standard-as-callback: 2.1.0
     transitivePeerDependencies:
       - supports-color
-    optional: true
 
   ipaddr.js@1.9.1: {}
 
@@ -4042,8 +4377,7 @@ snapshots:
       is-unicode-supported: 2.1.0
       yoctocolors: 2.2.0
 
-  luxon@3.7.2:
-    optional: true
+  luxon@3.7.2: {}
 
   lz-utils@2.1.1: {}
 
@@ -4128,7 +4462,6 @@ snapshots:
   msgpackr@2.1.4:
     optionalDependencies:
       msgpackr-extract: 3.0.7
-    optional: true
 
   nanoid@3.3.20: {}
 
@@ -4136,8 +4469,7 @@ snapshots:
     dependencies:
       content-type: 2.1.0
 
-  node-abort-controller@3.1.1:
-    optional: true
+  node-abort-controller@3.1.1: {}
 
   node-gyp-build-optional-packages@5.2.2:
     dependencies:
@@ -4315,8 +4647,7 @@ snapshots:
 
   real-require@1.0.0: {}
 
-  redis-errors@1.2.0:
-    optional: true
+  redis-errors@1.2.0: {}
 
   require-from-string@2.0.2: {}
 
@@ -4456,8 +4787,7 @@ snapshots:
 
   stackback@0.0.2: {}
 
-  standard-as-callback@2.1.0:
-    optional: true
+  standard-as-callback@2.1.0: {}
 
   statuses@2.0.2: {}
 

@@ -3,7 +3,7 @@ import { isMainThread, parentPort, Worker, workerData } from "node:worker_thread
 import {
   engineResourceLimits,
   tuneEngine,
-} from "../packages/cli/dist/subjects/typescript/workers/thread-settings.js";
+} from "../packages/typescript/dist/workers/thread-settings.js";
 
 /**
  * A worker thread that runs measurements of `module` (a file in this folder), one at a time.

@@ -1,5 +1,5 @@
 // Measures the 23 tests of the key/value lab with the built-in service. For use in a worker.
-import { loadEngine } from "../packages/cli/dist/subjects/typescript/workers/engine.js";
+import { loadEngine } from "../packages/typescript/dist/workers/engine.js";
 import { cpuSeconds } from "./measure.mjs";
 
 const engine = loadEngine();

@@ -1,6 +1,6 @@
 // Measures each lab test with the built-in Raft: virtual seconds, events, and CPU seconds before
 // and after warm-up. For use in a worker.
-import { loadEngine } from "../packages/cli/dist/subjects/typescript/workers/engine.js";
+import { loadEngine } from "../packages/typescript/dist/workers/engine.js";
 import { cpuSeconds, median } from "./measure.mjs";
 
 const { formatSeed, labTests, makeRaft, parseSeed, runIteration, runSeed } = loadEngine();

@@ -10,7 +10,7 @@ let isBuiltIn;
 
 /** Loads a bundled Raft, or the built-in one if `bundle` is undefined. */
 export async function load(bundle) {
-  const { loadEngine } = await import("../packages/cli/dist/subjects/typescript/workers/engine.js");
+  const { loadEngine } = await import("../packages/typescript/dist/workers/engine.js");
   harness = loadEngine();
   isBuiltIn = bundle === undefined;
   raft = isBuiltIn

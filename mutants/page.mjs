@@ -1,4 +1,4 @@
-import { wrap } from "../packages/cli/dist/terminal/text.js";
+import { wrap } from "../packages/system/dist/text.js";
 import {
   byFrequency,
   figures,

@@ -40,7 +40,7 @@ function scriptsIn(file) {
 function withSource(script) {
   const path = fileURLToPath(script.url);
   const text = readFileSync(path, "utf8");
-  // The offsets of these bundles include the function that cli/src/bundles.ts wraps them in.
+  // The offsets of these bundles include the function that system/src/bundles.ts wraps them in.
   const source = /(?:command|engine|go-\w+)\.cjs$/.test(path)
     ? `(function (module, require, importMeta, importModule) {${text}\n})`
     : text;

@@ -1,7 +1,7 @@
 // The tests that Stryker runs. It changes sources, so it needs those that call them as functions,
 // and a test of the command may still notice a survivor.
 //
-//   npm run mutants:tests -- --mutate packages/cli/src/running/conclusion.ts
+//   npm run mutants:tests -- --mutate packages/runner/src/running/conclusion.ts
 //
 // writes the bugs that no test notices to test-results/mutation.html. Without --mutate, it takes
 // the files in stryker.config.json. Never give it the code that chooses which temporary directories
@@ -11,10 +11,10 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: [
-      "packages/cli/test/running/exit-status.test.ts",
-      "packages/cli/test/sessions/fix-changes.test.ts",
-      "packages/cli/test/sessions/fix-evidence.test.ts",
-      "packages/cli/test/sessions/fix-verdict.test.ts",
+      "packages/runner/test/running/exit-status.test.ts",
+      "packages/replay/test/fix-changes.test.ts",
+      "packages/replay/test/fix-evidence.test.ts",
+      "packages/replay/test/fix-verdict.test.ts",
       "packages/cli/test/results/accepted/{acceptance,matching}.test.ts",
       "packages/go/test/output/*.test.ts",
       "packages/engine/test/{file-uses,schedule,working-copy}.test.ts",

@@ -1,13 +1,13 @@
 // Bundles each program into one file, and keeps V8's compiled code of the larger ones beside: see
-// src/bundles.ts. Part of the build, after tsc.
+// system/src/bundles.ts. Part of the build, after tsc.
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { build } from "esbuild";
-import { bundleNames, loadBundle, scriptOf } from "../dist/bundles.js";
-import { describeTests } from "../dist/jobs/describe-tests.js";
-import { configSchema } from "../dist/options/schema.js";
+import { configSchema } from "../../options/dist/schema.js";
+import { bundleNames, loadBundle, scriptOf } from "../../system/dist/bundles.js";
+import { describeTests } from "../../typescript/dist/describe-tests.js";
 import { startCommand } from "../dist/start.js";
 import { noticesOf } from "./notices.mjs";
 
@@ -60,7 +60,7 @@ const shared = {
 const commonJsImportMeta =
   'const importMeta = { url: require("node:url").pathToFileURL(__filename) };';
 
-const goKinds = "cli/dist/subjects/go-kinds/";
+const goKinds = "cli/dist/go-workers/";
 /** The threads of Go tests: for each bundle, its main module and the file that Piscina loads. */
 const goThreads = [
   { bundle: "go-native", main: `${goKinds}native-worker.js`, loader: "go/dist/native-worker" },
@@ -92,8 +92,8 @@ const bundles = await Promise.all([
         export { makeRaft, makeServiceRaft } from "@raft-stress/raft";
         export * as kv from "@raft-stress/kv";
         export { loadImplementation, loadService }
-          from "../dist/subjects/typescript/loading/load.js";
-        export { loadTests } from "../dist/subjects/typescript/loading/load-tests.js";`,
+          from "../../typescript/dist/loading/load.js";
+        export { loadTests } from "../../typescript/dist/loading/load-tests.js";`,
       resolveDir: here,
     },
     outfile: `${dist}engine.cjs`,
@@ -116,15 +116,15 @@ const bundles = await Promise.all([
   }),
   build({
     ...shared,
-    entryPoints: [`${dist}subjects/typescript/workers/recording.js`],
+    entryPoints: [`${packages}typescript/dist/workers/recording.js`],
     outfile: `${dist}recording.cjs`,
     format: "cjs",
   }),
   build({
     ...shared,
     entryPoints: {
-      "cli/dist/child": `${dist}subjects/typescript/workers/child.js`,
-      "cli/dist/debugged": `${dist}subjects/typescript/workers/debugged.js`,
+      "cli/dist/child": `${packages}typescript/dist/workers/child.js`,
+      "cli/dist/debugged": `${packages}typescript/dist/workers/debugged.js`,
     },
     outdir: packages,
     outExtension: { ".js": ".mjs" },
@@ -151,7 +151,7 @@ const bundles = await Promise.all([
   // loading could abort the whole process, as it does in Node 20.
   build({
     ...shared,
-    entryPoints: [`${dist}subjects/typescript/workers/worker.js`],
+    entryPoints: [`${packages}typescript/dist/workers/worker.js`],
     outfile: `${dist}worker.cjs`,
     format: "cjs",
     banner: { js: `"use strict"; ${commonJsImportMeta}` },
@@ -160,7 +160,7 @@ const bundles = await Promise.all([
     build({
       ...shared,
       stdin: {
-        contents: `module.exports = require("../dist/bundles.js").loadBundle("${bundle}");`,
+        contents: `module.exports = require("@raft-stress/system/bundles").loadBundle("${bundle}");`,
         resolveDir: here,
       },
       outfile: `${packages}${loader}.cjs`,

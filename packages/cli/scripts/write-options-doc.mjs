@@ -1,7 +1,7 @@
 // Writes docs/reference/options.md and docs/reference/commands.md from their tables. Build first.
 import { readFileSync, writeFileSync } from "node:fs";
+import { optionsDocument } from "../../options/dist/document.js";
 import { commandsDocument } from "../dist/commands/document.js";
-import { optionsDocument } from "../dist/options/document.js";
 
 writeFileSync(new URL("../../../docs/reference/options.md", import.meta.url), optionsDocument());
 

@@ -1,9 +1,10 @@
 // The entry point of the command's process: runs the program, and exits with its status.
+
+import { exitCodes } from "@raft-stress/system/exit-codes";
+import { isEndingAfterSignal } from "@raft-stress/system/interrupt";
 import { runProgram } from "./program.ts";
-import { reportEarlyEnd, reportExit } from "./reports/early-end.ts";
+import { reportEarlyEnd, reportExit } from "./reporter/early-end.ts";
 import { describeError } from "./terminal/error-text.ts";
-import { exitCodes } from "./terminal/exit-codes.ts";
-import { isEndingAfterSignal } from "./terminal/interrupt.ts";
 import { exit, watchForClosedPipe } from "./terminal/output.ts";
 
 /** Reports the error that ended the command, and exits. */

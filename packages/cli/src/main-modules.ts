@@ -5,6 +5,6 @@ import type { MainModules } from "./start.ts";
 
 export const mainModules: MainModules = {
   command: () => import("./entry.ts"),
-  session: () => import("./sessions/child.ts"),
-  checkout: () => import("./sessions/remote/checkout-child.ts"),
+  session: () => import("./bisect/child.ts"),
+  checkout: () => import("./commands/checkout-child.ts"),
 };

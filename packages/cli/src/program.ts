@@ -1,17 +1,27 @@
 // The program: parses the command line and loads the command that it names.
 
+import { translateGoTestFlags } from "@raft-stress/go/flags";
+import {
+  type CommandKind,
+  flagsOf,
+  judging,
+  longHelp,
+  longName,
+  type OptionName,
+  type OptionSpec,
+  optionNames,
+  optionTable,
+  scopes,
+  shortHelp,
+  summaryOf,
+} from "@raft-stress/options";
+import { exitCodes } from "@raft-stress/system/exit-codes";
+import { ownVersion } from "@raft-stress/system/installation";
 import { Command, Option } from "commander";
 import { commandModules } from "./commands/modules.ts";
 import { type CommandSpec, commands, nameOf } from "./commands/table.ts";
-import { ownVersion } from "./installation.ts";
-import { translateGoTestFlags } from "./options/go-test-flags.ts";
-import { longHelp, shortHelp } from "./options/help.ts";
-import { type CommandKind, judging, scopes } from "./options/scopes.ts";
-import { type OptionSpec, summaryOf } from "./options/spec.ts";
-import { flagsOf, longName, type OptionName, optionNames, optionTable } from "./options/table.ts";
-import { expectReports } from "./reports/early-end.ts";
+import { expectReports } from "./reporter/early-end.ts";
 import { describeError } from "./terminal/error-text.ts";
-import { exitCodes } from "./terminal/exit-codes.ts";
 
 type Perform = (command: Command, isHelp?: boolean) => Promise<void>;
 
@@ -83,7 +93,7 @@ async function optionsOf(
 ) {
   const words = command.args;
   if (kind === undefined)
-    return { chosen: (await import("./options/complete.ts")).completeOptions([]), words };
+    return { chosen: (await import("@raft-stress/options/complete")).completeOptions([]), words };
   const { readOptions } = await import("./commands/read-options.ts");
   return readOptions({ kind, values: program.opts(), words, args }, warn);
 }

@@ -1,7 +1,7 @@
 // The first module of a process. It has a small bundle of its own, which loads the others.
 
 import type { Script } from "node:vm";
-import { loadBundle } from "./bundles.ts";
+import { loadBundle } from "@raft-stress/system/bundles";
 
 /** The exports of the command's bundle; see main-modules.ts. */
 export type MainModules = Readonly<

@@ -1,10 +1,10 @@
 import { execa } from "execa";
 import { expect, it } from "vitest";
-import { loadBundle, scriptOf } from "../src/bundles.ts";
-import { type Engine, loadEngine } from "../src/subjects/typescript/workers/engine.ts";
-import { newDirectory } from "./support/project.ts";
+import { loadBundle, scriptOf } from "../../system/src/bundles.ts";
+import { newDirectory } from "../../system/test/support/project.ts";
+import { type Engine, loadEngine } from "../../typescript/src/workers/engine.ts";
 
-const bundles = new URL("../dist/bundles.js", import.meta.url).href;
+const bundles = new URL("../../system/dist/bundles.js", import.meta.url).href;
 
 type Runs = Pick<Engine, "runIteration" | "runSeed" | "formatSeed" | "parseSeed" | "makeRaft">;
 

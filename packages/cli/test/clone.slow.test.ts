@@ -4,8 +4,8 @@ import { delimiter, join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
+import { newDirectory } from "../../system/test/support/project.ts";
 import { start } from "./support/command.ts";
-import { newDirectory } from "./support/project.ts";
 import { fileOf } from "./support/rafts.ts";
 
 it.runIf(has("git"))("has no line ends of Windows with the defaults of Git there", async () => {

@@ -14,8 +14,8 @@ import {
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { CachedScript } from "../src/code-cache.ts";
-import { newDirectory } from "./support/project.ts";
+import { CachedScript } from "../../system/src/code-cache.ts";
+import { newDirectory } from "../../system/test/support/project.ts";
 
 /** Creates a bundle without compiled code, as in an installed package, and an empty home. */
 function install() {

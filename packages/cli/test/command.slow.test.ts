@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
+import { newDirectory } from "../../system/test/support/project.ts";
 import {
   bin,
   countRuns,
@@ -17,7 +18,6 @@ import {
 } from "./support/command.ts";
 import { execute } from "./support/in-process.ts";
 import { commandStart } from "./support/portable.ts";
-import { newDirectory } from "./support/project.ts";
 import { sometimesThrows } from "./support/small-rafts.ts";
 
 describe("a command that passes", () => {

@@ -3,8 +3,8 @@ import { execaNode } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { changesBetween, resultsOf } from "../../../scripts/release-results.mjs";
+import { project } from "../../system/test/support/project.ts";
 import { environment } from "./support/command.ts";
-import { project } from "./support/project.ts";
 import { fileOf } from "./support/rafts.ts";
 
 function valuesOf(status: number, header: string, run: object, checks: object) {

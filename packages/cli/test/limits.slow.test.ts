@@ -1,8 +1,8 @@
 // Tests that input which is too large, too deep or too slow is refused in a sentence.
 import { expect, it } from "vitest";
+import { project } from "../../system/test/support/project.ts";
 import { start } from "./support/command.ts";
 import { execute } from "./support/in-process.ts";
-import { project } from "./support/project.ts";
 
 it.each([
   [String.raw`^(\w+)+x$`, "takes more than 2 s to match", 2],

@@ -3,9 +3,9 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
+import { newDirectory } from "../../system/test/support/project.ts";
 import { execute } from "./support/in-process.ts";
 import { summaryOf } from "./support/json-lines.ts";
-import { newDirectory } from "./support/project.ts";
 import { fileOf } from "./support/rafts.ts";
 import { checkoutOf, noChange, released } from "./support/released.ts";
 

@@ -4,9 +4,9 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { scenarios } from "@raft-stress/plans";
 import { describe, expect, it } from "vitest";
+import { newDirectory } from "../../system/test/support/project.ts";
 import { execute } from "./support/in-process.ts";
 import { jsonLines, summaryOf } from "./support/json-lines.ts";
-import { newDirectory } from "./support/project.ts";
 import { checkoutOf, noChange, released } from "./support/released.ts";
 
 it.each([

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execaNode } from "execa";
 import { expect, it } from "vitest";
-import { newDirectory } from "./support/project.ts";
+import { newDirectory } from "../../system/test/support/project.ts";
 import { fileOf } from "./support/rafts.ts";
 
 it("sets the version of our packages, and of no others", async () => {

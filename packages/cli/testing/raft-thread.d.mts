@@ -1,7 +1,7 @@
 import type { IterationResult, RunSettings } from "@raft-stress/harness";
 import type { Job } from "@raft-stress/results";
-import type { BatchEnd } from "../src/running/executor.ts";
-import type { BundledRaft } from "../src/subjects/typescript/loading/bundle.ts";
+import type { BatchEnd } from "../../runner/src/running/executor.ts";
+import type { BundledRaft } from "../../typescript/src/loading/bundle.ts";
 
 /** The command's own settings. */
 export const plainSettings: RunSettings;

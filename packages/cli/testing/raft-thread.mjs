@@ -1,5 +1,5 @@
-import { bundleRaft } from "../dist/subjects/typescript/loading/bundle.js";
-import { Pool } from "../dist/subjects/typescript/workers/pool.js";
+import { bundleRaft } from "../../typescript/dist/loading/bundle.js";
+import { Pool } from "../../typescript/dist/workers/pool.js";
 
 /** @typedef {import("./raft-thread.mjs").ThreadOptions} ThreadOptions */
 

@@ -4,8 +4,8 @@
 import fs from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { removeTree, restorePermissions } from "../../system/dist/remove.js";
 import { CannotCompile, goSettings, replaceableRoot } from "../dist/build/go-tool.js";
-import { removeTree, restorePermissions } from "../dist/files/remove.js";
 import { nativeTarget } from "../dist/native/target.js";
 import { wasmTarget } from "../dist/wasm/target.js";
 

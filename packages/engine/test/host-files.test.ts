@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { truncateAppended } from "../src/run/log-limit.ts";
+import { truncateAppended } from "../../system/src/log-limit.ts";
 import { makeFs, WasmFiles } from "../src/wasm/host/files.ts";
 import { FileTree, virtualRunDirectory } from "../src/wasm/host/paths.ts";
 

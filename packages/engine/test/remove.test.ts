@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { removeTree } from "../src/files/remove.ts";
+import { removeTree } from "../../system/src/remove.ts";
 
 it.runIf(has("unix-files"))("removes a tree whose paths are too long to use", () => {
   const newDirectory = () => fs.mkdtempSync(join(tmpdir(), "deep-"));

@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { createTemporaryDirectory, removeOrphans } from "../src/files/temporary.ts";
+import { createTemporaryDirectory, removeOrphans } from "../../system/src/temporary.ts";
 import { read, write } from "./support/copies.ts";
 
 const ended = spawnSync(process.execPath, ["--version"]).pid;

@@ -10,10 +10,10 @@ import {
   withHelpers,
 } from "@raft-stress/engine/build/instrumentation";
 import type { GoPackage } from "@raft-stress/engine/build/packages";
-import { isTesterFile } from "@raft-stress/go/diagnose";
 import { helperFiles } from "@raft-stress/go/hook-sources";
 import type { PackageFacts } from "@raft-stress/go/kind";
 import type { StateLayout } from "@raft-stress/go/raft";
+import { isTesterFile } from "@raft-stress/go-output";
 import { networkIn } from "./detection.ts";
 import { planSources } from "./plans/sources.ts";
 import type { PlanSupport } from "./plans/tests.ts";

@@ -1,8 +1,8 @@
 import { Digest, type RpcKind, rpcKinds } from "@raft-stress/checks/invariants";
-import { isTesterFile } from "@raft-stress/go/diagnose";
 import { PlanCollector, type PlanReport } from "@raft-stress/go/kind";
 import type { VoteReplies } from "@raft-stress/go/raft";
 import { type Gap, methodNames, type ViolationReport } from "@raft-stress/go/raft";
+import { isTesterFile } from "@raft-stress/go-output";
 import { extentInGo, type GoInput, invariantKeys } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import { RepetitionDetector } from "./checks/storms.ts";

@@ -1,5 +1,5 @@
 import type { GoSchedule, ScheduleProfile } from "@raft-stress/engine/run/schedule";
-import { testerSuffixes } from "@raft-stress/go/diagnose";
+import { testerSuffixes } from "@raft-stress/go-output";
 import { largeBytesOf } from "@raft-stress/plans";
 
 /**

@@ -1,17 +1,17 @@
 // Finds the goroutines on which all progress of a server depends, if they are blocked at the end of
 // a run. Any wait counts: a loop that blocks briefly in each round makes no progress either.
 
+import { processStacks } from "@raft-stress/go/diagnose";
+import { handWrittenFrames } from "@raft-stress/go/recorder";
 import {
   type GoFrame,
   type Goroutine,
   isInHashicorp,
   moduleFrames,
   parseGoroutines,
-  processStacks,
   siteOf,
   type Waiter,
-} from "@raft-stress/go/diagnose";
-import { handWrittenFrames } from "@raft-stress/go/recorder";
+} from "@raft-stress/go-output";
 import { readLines } from "@raft-stress/system/files";
 import type { ClusterRecord } from "./record.ts";
 

@@ -9,7 +9,7 @@ import {
   positionOf,
   siteOf,
   stackSites,
-} from "@raft-stress/go/diagnose";
+} from "@raft-stress/go-output";
 import {
   formatSeconds,
   idAt,

@@ -1,10 +1,10 @@
 // Puts everything that happened in a run of real servers into one numbered sequence, and records it
 // as the trace from which its timeline is made.
 
-import { siteOf } from "@raft-stress/go/diagnose";
 import type { RaftEvent } from "@raft-stress/go/raft";
 import { Recording } from "@raft-stress/go/raft";
 import type { Moment } from "@raft-stress/go/recorder";
+import { siteOf } from "@raft-stress/go-output";
 import type { ExecutedStep } from "@raft-stress/plans";
 import { describePlan } from "@raft-stress/plans";
 import { isViolation, type Lead, leadAt, type RunFailure } from "@raft-stress/results";

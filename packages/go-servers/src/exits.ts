@@ -1,5 +1,6 @@
 // Describes a server that has exited or panicked.
 
+import { processStacks } from "@raft-stress/go/diagnose";
 import {
   belowFirstPanic,
   callsIn,
@@ -10,10 +11,9 @@ import {
   isDependencyFrame,
   isGoFrame,
   parseGoroutines,
-  processStacks,
   siteOf,
   stackSites,
-} from "@raft-stress/go/diagnose";
+} from "@raft-stress/go-output";
 import { causeOf, foundBy, type Site } from "@raft-stress/results";
 import type { ClusterFailure, Ending } from "./failure.ts";
 import { briefLine, patternOf, shownLine } from "./log-lines.ts";

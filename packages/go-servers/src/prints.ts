@@ -1,7 +1,7 @@
 // Tells the lines that the user's own code has printed from those of a library.
 import { StringDecoder } from "node:string_decoder";
-import { type GoFrame, ownFrames } from "@raft-stress/go/diagnose";
 import { type ExecutionRecord, recordParser } from "@raft-stress/go/recorder";
+import { type GoFrame, ownFrames } from "@raft-stress/go-output";
 
 export interface Print extends ExecutionRecord<"+output"> {
   /** The statement that has called the logger or `fmt`. */

@@ -4,7 +4,7 @@
 // - the lines and goroutines of a server that is still isolated
 // - network errors, such as `i/o timeout`, in a check during which a minority is faulty
 
-import { isDependencyFrame } from "@raft-stress/go/diagnose";
+import { isDependencyFrame } from "@raft-stress/go-output";
 import { revealed } from "@raft-stress/results/secrets";
 import { patternOf } from "./log-lines.ts";
 import type { ClusterRecord, LogLine } from "./record.ts";

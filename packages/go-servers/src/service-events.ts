@@ -1,7 +1,7 @@
 // What the application on top of a server's Raft does, whichever hooks have seen it.
 
-import type { GoFrame } from "@raft-stress/go/diagnose";
 import type { Moment } from "@raft-stress/go/recorder";
+import type { GoFrame } from "@raft-stress/go-output";
 
 interface InServer extends Moment {
   readonly server: number;

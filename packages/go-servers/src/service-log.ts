@@ -1,8 +1,8 @@
 // What a run's Raft shows about the commands of its application, for a library or a hand-written
 // Raft. An index and a term identify an entry.
 
-import type { GoFrame } from "@raft-stress/go/diagnose";
 import type { LogPosition, ObservedEntry } from "@raft-stress/go/raft";
+import type { GoFrame } from "@raft-stress/go-output";
 
 export interface LoggedStep {
   readonly server: number;

@@ -1,5 +1,6 @@
 // Finds goroutines that wait where those of healthy servers do not.
 
+import { processStacks } from "@raft-stress/go/diagnose";
 import {
   callText,
   followLocks,
@@ -8,9 +9,8 @@ import {
   isGoFrame,
   isPausedInLoop,
   parseGoroutines,
-  processStacks,
   type StackCall,
-} from "@raft-stress/go/diagnose";
+} from "@raft-stress/go-output";
 import type { ClusterRecord } from "./record.ts";
 
 /** Matches goroutines that wait for another goroutine, as opposed to a timer or a socket. */

@@ -7,7 +7,7 @@ import {
   moduleFrames,
   parseFrame,
   stackSites,
-} from "@raft-stress/go/diagnose";
+} from "@raft-stress/go-output";
 import { formatSeconds } from "@raft-stress/results";
 import type { ClusterFailure } from "./failure.ts";
 import { patternOf, shownLine } from "./log-lines.ts";

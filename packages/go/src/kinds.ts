@@ -2,6 +2,8 @@
 
 import type { Instrument } from "@raft-stress/engine/build/instrumentation";
 import type { RunReader } from "@raft-stress/engine/run/reader";
+import type { VerdictContext } from "@raft-stress/go-output";
+import { anyCause, logCallsIn } from "@raft-stress/go-output";
 import { setCheckouts } from "@raft-stress/results";
 import { withAssertionHooks } from "./assertions/instrumentation.ts";
 import { type AssertionMode, readerWithAssertions } from "./kind/assertions.ts";
@@ -9,9 +11,6 @@ import { plainKind, scheduleHooks } from "./kind/plain.ts";
 import type { KindFindings, PackageFacts, ReadRequest, TestKind } from "./kind/test-kind.ts";
 import { withStateHooks } from "./raft/observer/instrumentation.ts";
 import { withCodeHooks } from "./recorder/instrumentation.ts";
-import { anyCause } from "./verdict/any-cause.ts";
-import { logCallsIn } from "./verdict/log-calls.ts";
-import type { VerdictContext } from "./verdict/outcome.ts";
 
 export function kindOf(kinds: readonly TestKind[], test: string, known: PackageFacts): TestKind {
   return kinds.findLast((kind) => kind.owns(test, known)) ?? plainKind;

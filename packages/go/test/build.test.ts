@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { firstError } from "../../engine/src/build/go-tool.ts";
 import { startDateMs } from "../../engine/src/build/start-date.ts";
-import { isTesterFile } from "../src/verdict/tester-files.ts";
+import { isTesterFile } from "../../go-output/src/tester-files.ts";
 
 it.each([
   ["src/raft/config.go", true],

@@ -1,12 +1,9 @@
 import { expect, it } from "vitest";
+import { anyCause } from "../../go-output/src/any-cause.ts";
+import { isUsersLine, qualifiedLineOf } from "../../go-output/src/frames.ts";
+import { judgeFailure } from "../../go-output/src/outcome.ts";
 import { flat } from "../../results/test/flat-failure.ts";
-import {
-  anyCause,
-  injectedStall,
-  isUsersLine,
-  judgeFailure,
-  qualifiedLineOf,
-} from "../src/verdict/index.ts";
+import { injectedStall } from "../src/verdict/index.ts";
 import { withPlace } from "../src/verdict/stopped.ts";
 
 const cached = "/home/u/go/pkg/mod/github.com/hashicorp/raft@v1.7.1/raft.go";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { stackSites } from "../src/verdict/sites.ts";
+import { stackSites } from "../../go-output/src/sites.ts";
 
 it.each([
   ["mock mock a_test a_test a_test", [1, 2, 3, 5]],

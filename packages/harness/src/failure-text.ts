@@ -6,15 +6,15 @@ import {
   evidenceLines,
   failureAt,
   keptMessage,
-  plainText,
   sourceAt,
   type ThrownError,
   type ThrownFailure,
   withDescription,
-  withoutMiddle,
   withScriptPositions,
   withSourcePositions,
 } from "@raft-stress/results";
+import { plainText } from "@raft-stress/system/plain-text";
+import { withoutMiddle } from "@raft-stress/system/without-middle";
 import { maxCharacters, type Trace, type TraceLevel } from "@raft-stress/timeline/trace";
 import { aspectOf } from "./adversary/excused.ts";
 import { identityOf } from "./failure-identity.ts";

@@ -43,6 +43,4 @@ export * from "./run/simulated-run.ts";
 export { hashString32, mix32 } from "./seeds/hash.ts";
 export { logUniform, RandomStream, scale32 } from "./seeds/random-stream.ts";
 export * from "./seeds/seed.ts";
-export { colouredText, jsonLine, plainText, withoutGithubCommands } from "./text/plain-text.ts";
-export { withoutMiddle } from "./text/without-middle.ts";
 export * from "./text/wording.ts";

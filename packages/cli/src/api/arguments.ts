@@ -1,11 +1,11 @@
-import { nearestNames } from "../options/nearest.ts";
 import {
   environmentName,
   longName,
   type OptionName,
   optionNames,
   optionTable,
-} from "../options/table.ts";
+} from "@raft-stress/options";
+import { nearestNames } from "@raft-stress/runner/jobs";
 import type { StressOptions } from "./types.ts";
 
 /**

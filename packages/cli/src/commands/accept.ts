@@ -2,31 +2,34 @@ import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import { entriesOfDeletedTests } from "@raft-stress/go/runs";
+import { knownBugsWith } from "@raft-stress/go-servers/libraries/known-bugs";
+import { goPlugins } from "@raft-stress/options";
 import { pluralise } from "@raft-stress/results";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
-import { attempt } from "@raft-stress/system/attempt";
-import { FailureAcceptance } from "../results/accepted/acceptance.ts";
-import { withFailuresOf, withKnownBug, withKnownBugs } from "../results/accepted/add-entries.ts";
-import { type EditedEntries, writeAccepted } from "../results/accepted/edit-file.ts";
 import {
+  counterOf,
   defaultAcceptedFile,
+  type EditedEntries,
+  FailureAcceptance,
   findAcceptedFile,
   labelOf,
   readAccepted,
-} from "../results/accepted/file.ts";
-import { counterOf } from "../results/accepted/lookup.ts";
-import { testNameOf, whyUnacceptable } from "../results/accepted/matching.ts";
-import { readResults } from "../results/runs-record.ts";
-import { rowsOf, type TestTally } from "../results/tally.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { entriesOfDeletedTests } from "../subjects/go/modules.ts";
-import { goPlugins } from "../subjects/go-kinds/plugins.ts";
-import { knownBugsWith } from "../subjects/go-servers/known-bugs.ts";
-import { makeDirectory } from "../terminal/directory.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+  testNameOf,
+  whyUnacceptable,
+  withFailuresOf,
+  withKnownBug,
+  withKnownBugs,
+  writeAccepted,
+} from "@raft-stress/runner/accepted";
+import { readResults, rowsOf, type TestTally } from "@raft-stress/runner/results";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { attempt } from "@raft-stress/system/attempt";
+import { makeDirectory } from "@raft-stress/system/directory";
+import { exitCodes, UserError } from "@raft-stress/system/exit-codes";
+import { internalFile } from "@raft-stress/system/own-files";
+import { takeLock } from "@raft-stress/system/process-lock";
 import { createOutput } from "../terminal/output.ts";
-import { internalFile } from "../terminal/own-files.ts";
-import { takeLock } from "../terminal/process-lock.ts";
 
 interface Flags {
   readonly reason?: string;

@@ -1,29 +1,29 @@
 import { resolve } from "node:path";
+import type { Options } from "@raft-stress/options";
+import { forSubject, printNotices } from "@raft-stress/options";
 import { pluralise } from "@raft-stress/results";
-import { forSubject, printNotices } from "../options/applicable.ts";
-import { shQuote } from "../options/shell.ts";
-import type { Options } from "../options/table.ts";
-import type { Counts } from "../results/significance.ts";
-import { formatRate } from "../results/statistics.ts";
-import { randomSeed } from "../running/open-session.ts";
+import { randomSeed } from "@raft-stress/runner";
+import type { Counts } from "@raft-stress/runner/results";
+import { formatRate } from "@raft-stress/runner/results";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { exitCodes, UserError } from "@raft-stress/system/exit-codes";
+import { untilInterrupted } from "@raft-stress/system/interrupt";
+import { shQuote } from "@raft-stress/system/shell";
 import {
   type BisectRule,
   bisectRule,
   commitConfidence,
   runsAtGood,
-} from "../sessions/bisect/bisect-rule.ts";
-import { Repository } from "../sessions/bisect/repository.ts";
-import { describeFailures, SoughtFailures } from "../sessions/bisect/sought.ts";
-import { WorkTree } from "../sessions/bisect/work-tree.ts";
+} from "../bisect/bisect-rule.ts";
 import {
   type ChildSessionRequest,
   type MeasuredResults,
   measure,
   type TestRuns,
-} from "../sessions/measure.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
-import { untilInterrupted } from "../terminal/interrupt.ts";
+} from "../bisect/measure.ts";
+import { Repository } from "../bisect/repository.ts";
+import { describeFailures, SoughtFailures } from "../bisect/sought.ts";
+import { WorkTree } from "../bisect/work-tree.ts";
 import { createOutput } from "../terminal/output.ts";
 
 /** The number of failures at BAD that is enough to estimate its failure rate. */

@@ -1,22 +1,26 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { forCommand, printNotices } from "@raft-stress/options";
 import { pluralise } from "@raft-stress/results";
-import { forCommand, printNotices } from "../options/applicable.ts";
-import { readTests } from "../results/runs-record.ts";
-import { type Counts, pValueOfDifference, pValueOfRise } from "../results/significance.ts";
-import { formatPercent } from "../results/statistics.ts";
-import { randomSeed } from "../running/open-session.ts";
+import { randomSeed } from "@raft-stress/runner";
+import {
+  type Counts,
+  formatPercent,
+  pValueOfDifference,
+  pValueOfRise,
+  readTests,
+} from "@raft-stress/runner/results";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { exitCodes, UserError } from "@raft-stress/system/exit-codes";
+import { untilInterrupted } from "@raft-stress/system/interrupt";
+import { alignColumns } from "@raft-stress/system/text";
 import {
   type ChildSessionRequest,
   type MeasuredResults,
   measure,
   type TestRuns,
-} from "../sessions/measure.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
-import { untilInterrupted } from "../terminal/interrupt.ts";
+} from "../bisect/measure.ts";
 import { createOutput } from "../terminal/output.ts";
-import { alignColumns } from "../terminal/text.ts";
 
 /** Probability that comparing two equal Rafts reports a difference in any of the tests. */
 const falseAlarmRate = 0.01;

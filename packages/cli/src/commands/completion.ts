@@ -1,9 +1,16 @@
 // Prints a script for tab completion, generated from the tables of options and commands.
-import { catalogue } from "../jobs/catalogue.ts";
-import { shQuote } from "../options/shell.ts";
-import { choicesOf, type OptionSpec, summaryOf } from "../options/spec.ts";
-import { longName, optionNames, optionTable } from "../options/table.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+
+import {
+  choicesOf,
+  longName,
+  type OptionSpec,
+  optionNames,
+  optionTable,
+  summaryOf,
+} from "@raft-stress/options";
+import { exitCodes, UserError } from "@raft-stress/system/exit-codes";
+import { shQuote } from "@raft-stress/system/shell";
+import { catalogue } from "@raft-stress/typescript";
 import { manualPages } from "../terminal/manual.ts";
 import { commands, nameOf } from "./table.ts";
 

@@ -1,9 +1,12 @@
 // Finds out where a command writes, although its options are not all valid.
-import type { RawOptions } from "../options/complete.ts";
-import { commandLineSource, completeOptions, environmentSource } from "../options/complete.ts";
-import { configSources } from "../options/config-file.ts";
-import type { OptionName } from "../options/table.ts";
-import { type Destinations, destinationNames } from "../reports/early-end.ts";
+import type { OptionName, RawOptions } from "@raft-stress/options";
+import {
+  commandLineSource,
+  completeOptions,
+  configSources,
+  environmentSource,
+} from "@raft-stress/options";
+import { type Destinations, destinationNames } from "../reporter/early-end.ts";
 
 /** Leaves out each value that is invalid, and a configuration file that cannot be read. */
 export async function readDestinations(values: RawOptions): Promise<Destinations> {

@@ -1,4 +1,4 @@
-import { markdownTable } from "../options/document.ts";
+import { markdownTable } from "@raft-stress/options";
 import { commands, nameOf } from "./table.ts";
 
 /** Returns the first part of docs/reference/commands.md. */

@@ -1,9 +1,9 @@
 // Notices the changes after which --watch reruns the tests.
 import { existsSync, type Stats } from "node:fs";
 import { basename, join, normalize } from "node:path";
+import type { WatchedFiles } from "@raft-stress/runner";
+import { isCode } from "@raft-stress/runner/results";
 import { watch } from "chokidar";
-import type { WatchedFiles } from "../running/subject.ts";
-import { isCode } from "../subjects/process/sources.ts";
 
 /** Files are polled, because polling also works on network drives and in containers. */
 const pollMs = 200;

@@ -1,6 +1,6 @@
 // Searches the headings of the manual and the options, for `help WORD`.
 import { readFileSync } from "node:fs";
-import { flagsOf, optionNames, optionTable } from "../options/table.ts";
+import { flagsOf, optionNames, optionTable } from "@raft-stress/options";
 import { manualPages } from "../terminal/manual.ts";
 import { commands, nameOf } from "./table.ts";
 

@@ -1,16 +1,20 @@
 import { readFileSync } from "node:fs";
-import { subjectNames } from "../options/applicable.ts";
-import { nearestNames } from "../options/nearest.ts";
-import { scopes } from "../options/scopes.ts";
-import { defaultText } from "../options/spec.ts";
-import { flagsOf, optionNames, optionTable } from "../options/table.ts";
-import { createPaints } from "../reports/paints.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import {
+  defaultText,
+  flagsOf,
+  optionNames,
+  optionTable,
+  scopes,
+  subjectNames,
+} from "@raft-stress/options";
+import { createPaints } from "@raft-stress/report/outputs";
+import { nearestNames } from "@raft-stress/runner/jobs";
+import { exitCodes, UserError } from "@raft-stress/system/exit-codes";
+import { textWidth, wrap } from "@raft-stress/system/text";
 import { describeLink, findPage, manualPages } from "../terminal/manual.ts";
 import { sectionOf } from "../terminal/manual-topics.ts";
 import { wantsColour } from "../terminal/output.ts";
 import { showInPager } from "../terminal/pager.ts";
-import { textWidth, wrap } from "../terminal/text.ts";
 import { searchHelp } from "./help-search.ts";
 import { commands, nameOf } from "./table.ts";
 

@@ -1,22 +1,22 @@
 import { existsSync } from "node:fs";
+import type { Paints } from "@raft-stress/report/outputs";
+import { createPaints } from "@raft-stress/report/outputs";
 import { pluralise } from "@raft-stress/results";
-import type { Paints } from "../reports/paints.ts";
-import { createPaints } from "../reports/paints.ts";
-import { changeLine } from "../results/history/changes.ts";
-import { readHistory } from "../results/history/file.ts";
 import {
   type CommitRate,
+  changeLine,
   hasEverFailed,
   ratesOf,
+  readHistory,
+  returnLine,
   type SubjectHistory,
   type TestRates,
-} from "../results/history/rates.ts";
-import { returnLine } from "../results/history/returns.ts";
-import { formatRate } from "../results/statistics.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+} from "@raft-stress/runner/history";
+import { formatRate } from "@raft-stress/runner/results";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { exitCodes, UserError } from "@raft-stress/system/exit-codes";
+import { alignColumns, shortCommit, textWidth, wrap } from "@raft-stress/system/text";
 import { createOutput } from "../terminal/output.ts";
-import { alignColumns, shortCommit, textWidth, wrap } from "../terminal/text.ts";
 
 /** Prints the failure rate of each test at each commit in a history file, and all increases. */
 export async function run([given]: readonly string[], { options }: ChosenOptions): Promise<number> {

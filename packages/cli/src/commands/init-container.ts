@@ -1,15 +1,15 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { Options } from "@raft-stress/options";
+import { makeDirectory } from "@raft-stress/system/directory";
+import { errorReason, exitCodes, UserError } from "@raft-stress/system/exit-codes";
 import { isDirectory } from "@raft-stress/system/files";
+import { packageRoot } from "@raft-stress/system/installation";
+import { isLink, isTaken } from "@raft-stress/system/own-files";
 import { withSlashes } from "@raft-stress/system/paths";
-import { packageRoot } from "../installation.ts";
-import { shellWord } from "../options/shell.ts";
-import type { Options } from "../options/table.ts";
-import { makeDirectory } from "../terminal/directory.ts";
-import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
+import { shellWord } from "@raft-stress/system/shell";
 import { createOutput } from "../terminal/output.ts";
-import { isLink, isTaken } from "../terminal/own-files.ts";
 
 const templates = new URL("packages/cli/templates/container/", packageRoot);
 

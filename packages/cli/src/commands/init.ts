@@ -1,13 +1,13 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative } from "node:path";
+import type { OptionName, Options } from "@raft-stress/options";
+import { testCommandFor } from "@raft-stress/options";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { configName, nearestConfig } from "@raft-stress/runner/settings";
+import { errorReason, exitCodes, UserError } from "@raft-stress/system/exit-codes";
 import { isDirectory } from "@raft-stress/system/files";
+import { builtFile } from "@raft-stress/system/installation";
 import { isBelow, withSlashes } from "@raft-stress/system/paths";
-import { builtFile } from "../installation.ts";
-import { testCommandFor } from "../options/invocation.ts";
-import type { OptionName, Options } from "../options/table.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { configName, nearestConfig } from "../settings/config-location.ts";
-import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { writeContainer } from "./init-container.ts";
 
@@ -79,7 +79,7 @@ async function writeCluster([name = "cluster_test.go"]: readonly string[], optio
       `'${directory}' is not a directory: pass the directory of a Go package, or an empty ` +
         "directory",
     );
-  const cluster = await import("../subjects/go-servers/new-file.ts");
+  const cluster = await import("@raft-stress/go-servers/new-file");
   const packageName = cluster.packageForCluster(directory);
   const [program = ".", ...others] = cluster.programsFor(directory);
   const text = await readFile(new URL("cluster_test.go.txt", templates), "utf8");
@@ -92,7 +92,7 @@ async function writeCluster([name = "cluster_test.go"]: readonly string[], optio
   output.print(`Wrote ${file}: fill in Command, Write, Read and Delete.`);
   if (others.length > 0)
     output.print(`Command runs ${program}. The module's other programs: ${others.join(", ")}`);
-  const { acceptKnownBugs } = await import("../subjects/go-servers/known-bugs.ts");
+  const { acceptKnownBugs } = await import("@raft-stress/go-servers/known-bugs");
   acceptKnownBugs(directory, options, output.print);
   await recordInConfig("go", directory, options);
   output.print(`First test: ${testCommandFor("go", directory, "TestClusterKills")}`);

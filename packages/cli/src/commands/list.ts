@@ -1,7 +1,7 @@
+import { subjectFor } from "@raft-stress/options";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { exitCodes } from "@raft-stress/system/exit-codes";
 import { frontendFor } from "../reporter/frontend.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { subjectFor } from "../subjects/choose.ts";
-import { exitCodes } from "../terminal/exit-codes.ts";
 
 /** Prints the tests that match the patterns, or all of them. Returns the exit status. */
 export async function run(

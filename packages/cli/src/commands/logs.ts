@@ -1,21 +1,20 @@
 import { existsSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
+import type { Question } from "@raft-stress/debugging";
+import type { Paints } from "@raft-stress/report/outputs";
+import { checkReportFiles, createPaints } from "@raft-stress/report/outputs";
 import { findLog, parseTrace, type TraceLine } from "@raft-stress/results/stored";
+import type { SessionRequest } from "@raft-stress/runner";
+import { openRequest } from "@raft-stress/runner";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { UserError } from "@raft-stress/system/exit-codes";
+import { untilInterrupted } from "@raft-stress/system/interrupt";
+import { readText } from "@raft-stress/system/text-file";
+import { writeResultFile } from "@raft-stress/system/unwritten-files";
 import type { PinnedLine, ServerChoice } from "@raft-stress/timeline";
-import type { Question } from "../debugging/question.ts";
-import { checkReportFiles } from "../options/report-names.ts";
 import { frontendFor } from "../reporter/frontend.ts";
-import type { Paints } from "../reports/paints.ts";
-import { createPaints } from "../reports/paints.ts";
-import { openRequest } from "../running/open-session.ts";
-import type { SessionRequest } from "../running/request.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { UserError } from "../terminal/exit-codes.ts";
-import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput, sanitise } from "../terminal/output.ts";
 import { showInPager } from "../terminal/pager.ts";
-import { readText } from "../terminal/text-file.ts";
-import { writeResultFile } from "../terminal/unwritten-files.ts";
 
 type GivenFlags = Partial<Readonly<Record<keyof Question | "commit", string>>>;
 
@@ -39,7 +38,7 @@ export async function run(
   const answer = (path: string, used: ChosenOptions) =>
     untilInterrupted((signal) => show(path, used, given, signal));
   if (given.commit === undefined) return answer(log, chosen);
-  const { atCommit } = await import("../sessions/replay/at-commit.ts");
+  const { atCommit } = await import("../bisect/at-commit.ts");
   return atCommit({ revision: given.commit, log, chosen, hasOutput: false }, answer);
 }
 
@@ -62,7 +61,7 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
   let lines = isAsked ? [] : formatColumns(logged, width, paint);
   let advice: string | undefined;
   if (lines.length === 0) {
-    const { ask } = await import("../debugging/ask.ts");
+    const { ask } = await import("@raft-stress/debugging/ask");
     const format = { isJson: json !== undefined, isWhole, width, paint };
     const open = (request: SessionRequest) => openRequest(request, frontendFor(request.options));
     const log = { file, text, lines: logged, open, chosen: { ...chosen, options, notices: [] } };

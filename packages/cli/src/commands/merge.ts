@@ -1,33 +1,54 @@
 import { dirname } from "node:path";
+import {
+  codeOf,
+  formatOptions,
+  programCommand,
+  replayOfLog,
+  settingsOf,
+  subjectTypeOf,
+  withTest,
+} from "@raft-stress/options";
+import {
+  checkDistinctFiles,
+  checkReportFiles,
+  writeMergeDirectory,
+} from "@raft-stress/report/outputs";
 import type { Facts } from "@raft-stress/results/facts";
 import type { ShardedCommand } from "@raft-stress/results/stored";
-import { patternFor } from "../jobs/select.ts";
-import { formatOptions, programCommand, replayOfLog, withTest } from "../options/invocation.ts";
-import { checkDistinctFiles, checkReportFiles } from "../options/report-names.ts";
-import { settingsOf } from "../options/scopes.ts";
-import { formatShard, rangesOf } from "../options/shard.ts";
-import { shellWord } from "../options/shell.ts";
+import { exitStatus, goalOf, isIncomplete, unmetRequirements } from "@raft-stress/runner";
+import { FailureAcceptance } from "@raft-stress/runner/accepted";
+import {
+  hasEverFailed,
+  isComparable,
+  type NightlyRun,
+  raceOf,
+  ratesOf,
+  readHistory,
+  recordNightlyRun,
+} from "@raft-stress/runner/history";
+import { patternFor } from "@raft-stress/runner/jobs";
+import {
+  differingFiles,
+  differingKeys,
+  type FoundShard,
+  fileList,
+  isFromMerge,
+  mergeTallies,
+  readShards,
+  replaySeed,
+  replayTest,
+  runsNeeded,
+  warningLines,
+} from "@raft-stress/runner/results";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { formatShard, rangesOf } from "@raft-stress/runner/settings";
+import { UserError } from "@raft-stress/system/exit-codes";
+import { shellWord } from "@raft-stress/system/shell";
+import { namesOf } from "@raft-stress/system/text";
 import type { PageWriter } from "../reporter/page.ts";
-import { writeMergeDirectory } from "../reports/merge-directory.ts";
-import { openReportFiles } from "../reports/report-files.ts";
-import { printResults } from "../reports/reporting.ts";
-import { warningLines } from "../reports/warnings.ts";
-import { FailureAcceptance } from "../results/accepted/acceptance.ts";
-import { type FoundShard, isFromMerge, readShards } from "../results/found-shards.ts";
-import { recordNightlyRun } from "../results/history/changes.ts";
-import { isComparable, type NightlyRun, raceOf, readHistory } from "../results/history/file.ts";
-import { hasEverFailed, ratesOf } from "../results/history/rates.ts";
-import { replaySeed, replayTest } from "../results/runs-record.ts";
-import { runsNeeded } from "../results/statistics.ts";
-import { mergeTallies } from "../results/tally.ts";
-import { differingFiles, differingKeys, fileList } from "../results/tested-files.ts";
-import { exitStatus, isIncomplete, unmetRequirements } from "../running/conclusion.ts";
-import { goalOf } from "../running/goal.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { codeOf, subjectTypeOf } from "../subjects/choose.ts";
-import { UserError } from "../terminal/exit-codes.ts";
+import { openReportFiles } from "../reporter/report-files.ts";
+import { printResults } from "../reporter/reporting.ts";
 import { createOutput } from "../terminal/output.ts";
-import { namesOf } from "../terminal/text.ts";
 
 /**
  * Prints the results of all shards as those of one command, and returns its exit status. Throws
@@ -109,7 +130,7 @@ export async function run(
   const page = writeMergeDirectory({ session, tally }, distinct, output.notify);
   const writePage: PageWriter = async (report, ending) => {
     if (page === undefined) return undefined;
-    const { writeMergedPage } = await import("../reports/merged-page.ts");
+    const { writeMergedPage } = await import("@raft-stress/report/outputs/merged-page");
     return writeMergedPage(page, { session, tally, history, report, ending }, distinct);
   };
   const merged = page === undefined ? options.output : dirname(page);

@@ -1,9 +1,10 @@
 // Every word that is not a command selects tests. This recognises those that were probably meant as
 // a command or as the value of an option. It only gives advice, and never changes the selection.
-import type { NoTestError, TestInfo } from "../jobs/select.ts";
-import { nearestNames } from "../options/nearest.ts";
-import { flagsOf, optionNames } from "../options/table.ts";
-import { UserError } from "../terminal/exit-codes.ts";
+
+import { flagsOf, optionNames } from "@raft-stress/options";
+import type { NoTestError, TestInfo } from "@raft-stress/runner/jobs";
+import { nearestNames } from "@raft-stress/runner/jobs";
+import { UserError } from "@raft-stress/system/exit-codes";
 import { commands, nameOf } from "./table.ts";
 
 interface CommandLine {

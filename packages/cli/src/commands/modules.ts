@@ -1,5 +1,5 @@
+import type { ChosenOptions } from "@raft-stress/runner/settings";
 import type { OptionValues } from "commander";
-import type { ChosenOptions } from "../settings/chosen.ts";
 
 /** A subcommand's module in this directory. */
 interface CommandModule {

@@ -1,29 +1,27 @@
 // Reads the options of a command from all sources, and adds the code to test if none names it.
 
 import { existsSync } from "node:fs";
+import { impliedGo } from "@raft-stress/go/paths";
+import type { CommandKind } from "@raft-stress/options";
 import {
-  commandLineSource,
-  completeOptions,
-  environmentSource,
-  misspeltVariables,
-  type OptionSource,
-  type RawOptions,
-} from "../options/complete.ts";
-import { configSources } from "../options/config-file.ts";
-import { kindOfCode } from "../options/configured-code.ts";
-import { impliedGo } from "../options/go-paths.ts";
-import { setNamedBuiltIns } from "../options/invocation.ts";
-import type { CommandKind } from "../options/scopes.ts";
-import { builtIn } from "../options/table.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import type { Candidate } from "../subjects/candidate.ts";
-import {
+  builtIn,
   type CommandLine,
   chooseCode,
   chooseRaft,
+  commandLineSource,
+  completeOptions,
+  configSources,
+  environmentSource,
+  kindOfCode,
+  misspeltVariables,
   nearbyCode,
+  type OptionSource,
+  type RawOptions,
+  setNamedBuiltIns,
   severalSubjects,
-} from "../subjects/user-code.ts";
+} from "@raft-stress/options";
+import type { Candidate } from "@raft-stress/runner";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
 
 interface ParsedCommand {
   readonly kind: CommandKind;

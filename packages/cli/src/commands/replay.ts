@@ -1,29 +1,34 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { parseSeed } from "@raft-stress/results";
-import { isBelow } from "@raft-stress/system/paths";
-import { forCommand, forSubject, noEffect } from "../options/applicable.ts";
-import type { DebugOptions } from "../options/break-at.ts";
-import { notDebuggable } from "../options/break-at.ts";
-import { withOverrides } from "../options/of-log.ts";
-import { scopes } from "../options/scopes.ts";
-import { frontendFor } from "../reporter/frontend.ts";
-import { runRequest } from "../reporter/wiring.ts";
-import { openRequest } from "../running/open-session.ts";
-import type { SessionRequest } from "../running/request.ts";
-import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
-import { compareWithLog, hasOtherCode } from "../sessions/replay/comparison.ts";
 import {
+  codeOf,
+  forCommand,
+  forSubject,
+  noEffect,
+  scopes,
+  subjectFor,
+  withOverrides,
+} from "@raft-stress/options";
+import {
+  commitAdvice,
+  compareWithLog,
+  hasOtherCode,
   logRequest,
   oneRun,
   readHeader,
   resultsOfLogs,
   usage,
-} from "../sessions/replay/log-request.ts";
-import type { ChosenOptions, Notice } from "../settings/chosen.ts";
-import { codeOf, subjectFor } from "../subjects/choose.ts";
-import { checkoutOf } from "../terminal/checkout.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+  withAdvice,
+} from "@raft-stress/replay";
+import { parseSeed } from "@raft-stress/results";
+import type { DebugOptions, SessionRequest } from "@raft-stress/runner";
+import { notDebuggable, openRequest } from "@raft-stress/runner";
+import type { ChosenOptions, Notice } from "@raft-stress/runner/settings";
+import { checkoutOf } from "@raft-stress/system/checkout";
+import { exitCodes, UserError } from "@raft-stress/system/exit-codes";
+import { isBelow } from "@raft-stress/system/paths";
+import { frontendFor } from "../reporter/frontend.ts";
+import { runRequest } from "../reporter/wiring.ts";
 import { createOutput } from "../terminal/output.ts";
 
 interface Flags extends DebugOptions {
@@ -43,7 +48,7 @@ export async function run(
   if (checkFix || args.length === 0) {
     if (revision !== undefined || asksForDebugger(flags))
       throw new UserError("replay: --commit, --break-at and --step need a log, and no --check-fix");
-    return (await import("../sessions/replay/check-fix.ts")).checkFix(args, chosen, runRequest);
+    return (await import("@raft-stress/replay/check-fix")).checkFix(args, chosen, runRequest);
   }
   const [log = ""] = args;
   const isOneLog = args.length === 1 && existsSync(log) && !namesSeveralLogs(args);
@@ -51,7 +56,7 @@ export async function run(
     return isOneLog ? replayLog(log, chosen, flags) : replay(args, chosen, flags);
   if (!isOneLog)
     throw new UserError(`replay: --commit needs a single log file, got '${args.join(" ")}'`);
-  const { atCommit } = await import("../sessions/replay/at-commit.ts");
+  const { atCommit } = await import("../bisect/at-commit.ts");
   return atCommit({ revision, log, chosen, hasOutput: true }, (path, inCopy) =>
     replayLog(path, inCopy, flags),
   );
@@ -78,7 +83,7 @@ async function replay(args: readonly string[], chosen: ChosenOptions, flags: Deb
   const isDebugged = asksForDebugger(flags);
   if (namesSeveralLogs(args)) {
     if (isDebugged) throw new UserError("replay: --break-at and --step need a single log");
-    return (await import("../sessions/replay/kept-logs.ts")).runKeptLogs(args, chosen, runRequest);
+    return (await import("@raft-stress/replay/kept-logs")).runKeptLogs(args, chosen, runRequest);
   }
   const asked = await requestOf(args, chosen);
   const { iter, loop, until, archive } = asked.options;
@@ -88,7 +93,7 @@ async function replay(args: readonly string[], chosen: ChosenOptions, flags: Deb
   if (!isDebugged) return runRequest(request);
   const { debug } = await subjectFor(request.options);
   if (debug === undefined) throw notDebuggable();
-  const { printSteps } = await import("../debugging/step.ts");
+  const { printSteps } = await import("./step.ts");
   return debug({
     ...flags,
     request,

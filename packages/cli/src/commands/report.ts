@@ -1,10 +1,10 @@
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { laterCommandMs, newestPage, pageName } from "@raft-stress/report/outputs";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { UserError } from "@raft-stress/system/exit-codes";
 import { execa } from "execa";
-import { laterCommandMs, newestPage, pageName } from "../reports/earlier-pages.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 
 /**

@@ -1,7 +1,7 @@
-import { NoTestError } from "../jobs/select.ts";
+import type { SessionRequest } from "@raft-stress/runner";
+import { NoTestError } from "@raft-stress/runner/jobs";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
 import { runRequest } from "../reporter/wiring.ts";
-import type { SessionRequest } from "../running/request.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
 import { selectionNotices, withSuggestion } from "./mistaken-words.ts";
 
 /** Runs `raft-stress TEST...`. Returns the exit status. Throws UserError. */

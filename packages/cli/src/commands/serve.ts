@@ -1,27 +1,36 @@
 import { randomUUID } from "node:crypto";
-import { shellWord } from "../options/shell.ts";
-import { runRequest } from "../reporter/wiring.ts";
-import type { BatchResults } from "../running/executor.ts";
-import { goalOf } from "../running/goal.ts";
-import type { OpenRequest, Session } from "../running/request.ts";
-import type { Checkout } from "../running/subject.ts";
-import type { Backend, Suite } from "../running/suite.ts";
+import { openSuite, subjectFor, subjectTypeOf } from "@raft-stress/options";
 import {
   type Broker,
   connectOrStart,
   hidePassword,
+  ownBuild,
+  type Receiver,
+  type RemoteCommand,
+  RemoteExecutor,
+  ResultReceiver,
   redisTimeMs,
   silenceMs,
+  simulationsOf,
+  toServedSubject,
+  unpack,
   withTimeout,
-} from "../sessions/remote/broker.ts";
-import { ownBuild, type RemoteCommand, unpack } from "../sessions/remote/protocol.ts";
-import { type Receiver, RemoteExecutor } from "../sessions/remote/remote-executor.ts";
-import { ResultReceiver } from "../sessions/remote/result-receiver.ts";
-import { simulationsOf, toServedSubject, workerArguments } from "../sessions/remote/subject.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { openSuite, subjectFor, subjectTypeOf } from "../subjects/choose.ts";
-import { coverageError, openBuiltIn } from "../subjects/typescript/built-in-suite.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+  workerArguments,
+} from "@raft-stress/remote";
+import type {
+  Backend,
+  BatchResults,
+  Checkout,
+  OpenRequest,
+  Session,
+  Suite,
+} from "@raft-stress/runner";
+import { goalOf } from "@raft-stress/runner";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { exitCodes, UserError } from "@raft-stress/system/exit-codes";
+import { shellWord } from "@raft-stress/system/shell";
+import { coverageError, openBuiltIn } from "@raft-stress/typescript";
+import { runRequest } from "../reporter/wiring.ts";
 
 /**
  * Runs `raft-stress serve TEST...`: like `raft-stress TEST...`, but workers on other machines

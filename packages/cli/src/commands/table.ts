@@ -1,4 +1,4 @@
-import type { OptionName } from "../options/table.ts";
+import type { OptionName } from "@raft-stress/options";
 
 export interface CommandSpec {
   /** The name and the arguments, in Commander's syntax. */

@@ -1,35 +1,34 @@
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Worker } from "bullmq";
-import type { Redis } from "ioredis";
-import type { Options } from "../options/table.ts";
-import type { SessionRequest } from "../running/request.ts";
+import type { Options } from "@raft-stress/options";
+import { subjectFor, subjectTypeOf } from "@raft-stress/options";
 import {
   type Broker,
-  connect,
-  hidePassword,
-  redisTimeMs,
-  withTimeout,
-} from "../sessions/remote/broker.ts";
-import { Checkout, type UnitExecutor } from "../sessions/remote/checkout.ts";
-import {
+  builtInUnits,
+  Checkout,
   commandKey,
   commandsKey,
+  connect,
   dataExpiresInS,
+  hidePassword,
   ownBuild,
   type RemoteCommand,
+  redisTimeMs,
   type Unit,
   type UnitEnd,
+  type UnitExecutor,
   type WorkerStatus,
+  withTimeout,
   workersKey,
-} from "../sessions/remote/protocol.ts";
-import { builtInUnits } from "../sessions/remote/unit-runner.ts";
-import type { ChosenOptions } from "../settings/chosen.ts";
-import { subjectFor, subjectTypeOf } from "../subjects/choose.ts";
-import { UserError } from "../terminal/exit-codes.ts";
-import { watchForInterrupts } from "../terminal/interrupt.ts";
+} from "@raft-stress/remote";
+import type { SessionRequest } from "@raft-stress/runner";
+import type { ChosenOptions } from "@raft-stress/runner/settings";
+import { UserError } from "@raft-stress/system/exit-codes";
+import { watchForInterrupts } from "@raft-stress/system/interrupt";
+import { namesOf } from "@raft-stress/system/text";
+import type { Worker } from "bullmq";
+import type { Redis } from "ioredis";
 import { createOutput, sanitise } from "../terminal/output.ts";
-import { namesOf } from "../terminal/text.ts";
 
 /** Executes runs for `raft-stress serve` until interrupted. Returns the exit status. */
 export async function run(patterns: readonly string[], chosen: ChosenOptions): Promise<number> {

@@ -1,11 +1,11 @@
 import { join } from "node:path";
-import { commandLine } from "../options/invocation.ts";
-import { checkDistinctFiles, checkReportFiles } from "../options/report-names.ts";
-import type { Options } from "../options/table.ts";
-import { startSearchProgress } from "../reports/search-progress.ts";
-import type { Frontend, Notifier } from "../running/frontend.ts";
+import type { Options } from "@raft-stress/options";
+import { commandLine } from "@raft-stress/options";
+import { checkDistinctFiles, checkReportFiles } from "@raft-stress/report/outputs";
+import type { Frontend, Notifier } from "@raft-stress/runner";
 import type { Output } from "../terminal/output.ts";
 import { createOutput, sanitise } from "../terminal/output.ts";
+import { startSearchProgress } from "./search-progress.ts";
 
 /** Throws UserError if the reports cannot be written. */
 export function frontendFor(options: Options): Frontend & { readonly output: Output } {

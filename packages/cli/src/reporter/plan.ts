@@ -1,8 +1,8 @@
 // The output of a dry run.
 
-import { formatSizes, runsOfEach } from "../jobs/select.ts";
-import { iterationsOf } from "../running/goal.ts";
-import type { OpenRequest, Session } from "../running/request.ts";
+import type { OpenRequest, Session } from "@raft-stress/runner";
+import { iterationsOf } from "@raft-stress/runner";
+import { formatSizes, runsOfEach } from "@raft-stress/runner/jobs";
 
 export function printPlan(session: Session): void {
   const { options, output, tests, seed, settings } = session;

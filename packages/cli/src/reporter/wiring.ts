@@ -1,12 +1,12 @@
 // Connects the subjects, the terminal and the reports to the runner.
 
-import { startReporting } from "../reports/reporting.ts";
-import type { Reporter } from "../running/reporter.ts";
-import type { RunRequest } from "../sessions/run-tests.ts";
-import { runTests } from "../sessions/run-tests.ts";
-import { subjectFor } from "../subjects/choose.ts";
+import { subjectFor } from "@raft-stress/options";
+import type { Reporter } from "@raft-stress/runner";
+import type { RunRequest } from "@raft-stress/runner/stages";
+import { runTests } from "@raft-stress/runner/stages";
 import { frontendFor } from "./frontend.ts";
 import { printPlan } from "./plan.ts";
+import { startReporting } from "./reporting.ts";
 
 export const runRequest: RunRequest = (request, open) => {
   const frontend = frontendFor(request.options);

@@ -1,7 +1,12 @@
+import { deletedDirectory, isCurrentDirectoryDeleted } from "@raft-stress/system/directory";
+import {
+  errorReason,
+  exitCodes,
+  isResourceExhausted,
+  UserError,
+} from "@raft-stress/system/exit-codes";
+import { withoutHugeInput } from "@raft-stress/system/huge-input";
 import { CommanderError } from "commander";
-import { deletedDirectory, isCurrentDirectoryDeleted } from "./directory.ts";
-import { errorReason, exitCodes, isResourceExhausted, UserError } from "./exit-codes.ts";
-import { withoutHugeInput } from "./huge-input.ts";
 import { sanitise } from "./output.ts";
 
 export interface ErrorReport {

@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isFile } from "@raft-stress/system/files";
-import { packageRoot } from "../installation.ts";
+import { packageRoot } from "@raft-stress/system/installation";
 
 const root = fileURLToPath(packageRoot);
 

@@ -1,9 +1,9 @@
 // Lays out a page of the manual for a terminal. marked parses it, and wrap-ansi breaks its lines.
 
 import { stripVTControlCharacters } from "node:util";
+import type { Paints } from "@raft-stress/report/outputs";
 import { lexer, type MarkedToken, type Token, type Tokens } from "marked";
 import wrapAnsi from "wrap-ansi";
-import type { Paints } from "../reports/paints.ts";
 
 interface Layout {
   readonly width: number;

@@ -1,8 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { Socket } from "node:net";
-import { colouredText, plainText, withoutGithubCommands } from "@raft-stress/results";
-import { exitCodes } from "./exit-codes.ts";
-import { finalStatus, markUnwritten, unwrittenSentences } from "./unwritten-files.ts";
+import { exitCodes } from "@raft-stress/system/exit-codes";
+import { colouredText, plainText, withoutGithubCommands } from "@raft-stress/system/plain-text";
+import {
+  finalStatus,
+  markUnwritten,
+  unwrittenSentences,
+} from "@raft-stress/system/unwritten-files";
 
 /** The value of --color. */
 type ColorChoice = "auto" | "always" | "never";

@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
+import { project } from "../../../system/test/support/project.ts";
 import { environment, until } from "../support/command.ts";
-import { project } from "../support/project.ts";
 import { stress, stressFile } from "../support/stress.ts";
 
 /** Starts a child, writes the ids of itself, its parent and its child, and waits for ever. */

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { describe, expect, expectTypeOf, it, vi } from "vitest";
+import type { OptionName } from "../../../options/src/table.ts";
+import { project } from "../../../system/test/support/project.ts";
 import { commandLineOf, type reservedOptions } from "../../src/api/arguments.ts";
 import { ResultReader } from "../../src/api/results.ts";
 import type { CommandOptions } from "../../src/api/types.ts";
-import type { OptionName } from "../../src/options/table.ts";
 import { fixtures, start } from "../support/command.ts";
-import { project } from "../support/project.ts";
 import { StressError, stress } from "../support/stress.ts";
 import { imports } from "../support/user-tests.ts";
 

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { unhurried } from "../support/flaky.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 
 const file = "raft-stress.accepted.json";
 

@@ -15,11 +15,11 @@ import { pathToFileURL } from "node:url";
 import { execaSync } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { commitForLog, resetCommits } from "../../src/results/log-commits.ts";
-import { readHeader } from "../../src/sessions/replay/log-request.ts";
-import { codeOf } from "../../src/subjects/choose.ts";
+import { codeOf } from "../../../options/src/subjects.ts";
+import { readHeader } from "../../../replay/src/log-request.ts";
+import { commitForLog, resetCommits } from "../../../runner/src/results/log-commits.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { logsIn, start, until } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const author = ["-c", "user.name=A", "-c", "user.email=a@example.org", "-c", "maintenance.auto=0"];

@@ -2,11 +2,11 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { logsIn, start } from "../support/command.ts";
 import { flaky, unhurried } from "../support/flaky.ts";
 import { execute } from "../support/in-process.ts";
 import { summaryOf } from "../support/json-lines.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { election } from "../support/small-rafts.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import type { TestRuns } from "../../src/bisect/measure.ts";
 import { pValueOf } from "../../src/commands/compare.ts";
-import type { TestRuns } from "../../src/sessions/measure.ts";
 
 const paired = (total: number, failed: readonly number[]): TestRuns => ({
   total,

@@ -2,8 +2,8 @@ import { mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { watchChanges } from "../../src/commands/file-changes.ts";
-import { newDirectory } from "../support/project.ts";
 
 /** Returns a module whose tests have just started. */
 async function testedModule() {

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { project } from "../../../system/test/support/project.ts";
 import { start } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
 
 const file = "raft-stress.accepted.json";
 /** Fails in the runs before this iteration. */

@@ -12,9 +12,9 @@ import { labTests } from "@raft-stress/harness";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { environment, runLines, start } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const template = readFileSync(fileOf("packages/cli/templates/my-raft.ts"), "utf8");

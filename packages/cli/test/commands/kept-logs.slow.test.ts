@@ -2,13 +2,13 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { mayBeCopyOf } from "../../../go/src/subject/locate.ts";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
-import type { LogHeader } from "../../src/results/log-file.ts";
-import { logPaths } from "../../src/sessions/replay/paths.ts";
-import { mayBeCopyOf } from "../../src/subjects/go/locate.ts";
+import { logPaths } from "../../../replay/src/paths.ts";
+import type { LogHeader } from "../../../runner/src/results/log-file.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { logsIn, start } from "../support/command.ts";
 import { asCommand, execute } from "../support/in-process.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { election } from "../support/small-rafts.ts";
 
 const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");

@@ -1,7 +1,7 @@
 import { parseTrace } from "@raft-stress/results/stored";
 import { expect, it } from "vitest";
+import { createPaints } from "../../../report/src/outputs/paints.ts";
 import { formatColumns } from "../../src/commands/logs.ts";
-import { createPaints } from "../../src/reports/paints.ts";
 
 const log = `raft-stress log, format 1
 test: T

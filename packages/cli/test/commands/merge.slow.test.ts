@@ -2,10 +2,10 @@ import { appendFileSync, cpSync, existsSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { parsePage } from "@raft-stress/report";
 import { beforeAll, describe, expect, it } from "vitest";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { fixtures, runLines, start } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { nodeScript } from "../support/portable.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { sometimesThrows } from "../support/small-rafts.ts";
 

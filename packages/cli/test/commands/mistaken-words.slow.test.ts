@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import { NoTestError } from "../../../runner/src/jobs/select.ts";
 import { selectionNotices, withSuggestion } from "../../src/commands/mistaken-words.ts";
-import { NoTestError } from "../../src/jobs/select.ts";
 import { start } from "../support/command.ts";
 
 it.each([

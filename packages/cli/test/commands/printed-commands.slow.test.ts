@@ -13,12 +13,12 @@ import { delimiter, join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { programCommand } from "../../src/options/invocation.ts";
-import { shellWord } from "../../src/options/shell.ts";
-import { hideDirectory } from "../../src/results/local-notes.ts";
-import { relocated } from "../../src/results/relocate.ts";
+import { programCommand } from "../../../options/src/invocation.ts";
+import { hideDirectory } from "../../../runner/src/results/local-notes.ts";
+import { relocated } from "../../../runner/src/results/relocate.ts";
+import { shellWord } from "../../../system/src/shell.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { bin, environment } from "../support/command.ts";
-import { newDirectory, project } from "../support/project.ts";
 
 const programs = newDirectory();
 symlinkSync(bin, join(programs, "raft-stress"));

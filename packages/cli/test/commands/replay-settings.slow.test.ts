@@ -3,11 +3,11 @@ import { cpSync, existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { logsIn } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
 import { nodeScript } from "../support/portable.ts";
-import { newDirectory, project } from "../support/project.ts";
 
 /** `text` is all output, with single spaces for line breaks. */
 function commandIn(cwd: string) {

@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { completeOptions } from "../../../options/src/complete.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { run as replay } from "../../src/commands/replay.ts";
-import { completeOptions } from "../../src/options/complete.ts";
 import { asCommand } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 
 describe("replay rejects", () => {
   const chosen = completeOptions([]);

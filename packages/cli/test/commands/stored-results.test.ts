@@ -3,17 +3,17 @@
 import { join, resolve } from "node:path";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { defaultOptions } from "../../../options/src/scopes.ts";
+import { codeOf } from "../../../options/src/subjects.ts";
+import { FailureAcceptance } from "../../../runner/src/results/accepted/acceptance.ts";
+import { readAccepted } from "../../../runner/src/results/accepted/file.ts";
+import { testRecord, writeRecord } from "../../../runner/src/results/runs-record.ts";
+import { count, emptyTally } from "../../../runner/src/results/tally.ts";
+import { finished, testInfo } from "../../../runner/test/support/tests.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { run as accept } from "../../src/commands/accept.ts";
 import { run as compare } from "../../src/commands/compare.ts";
 import { run as merge } from "../../src/commands/merge.ts";
-import { defaultOptions } from "../../src/options/scopes.ts";
-import { FailureAcceptance } from "../../src/results/accepted/acceptance.ts";
-import { readAccepted } from "../../src/results/accepted/file.ts";
-import { testRecord, writeRecord } from "../../src/results/runs-record.ts";
-import { count, emptyTally } from "../../src/results/tally.ts";
-import { codeOf } from "../../src/subjects/choose.ts";
-import { newDirectory, project } from "../support/project.ts";
-import { finished, testInfo } from "../support/tests.ts";
 
 beforeEach(() => {
   for (const stream of [process.stdout, process.stderr])

@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { RawOptions } from "../../../options/src/complete.ts";
+import { chooseCode } from "../../../options/src/user-code.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { readOptions } from "../../src/commands/read-options.ts";
-import type { RawOptions } from "../../src/options/complete.ts";
-import { chooseCode } from "../../src/subjects/user-code.ts";
 import { logsIn, start } from "../support/command.ts";
 import { asCommand, execute } from "../support/in-process.ts";
-import { newDirectory, project } from "../support/project.ts";
 
 const test = (...names: string[]) =>
   `package p\n\n${names.map((name) => `func ${name}(t *testing.T) {}\n`).join("")}`;

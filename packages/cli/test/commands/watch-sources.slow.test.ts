@@ -3,11 +3,11 @@ import { dirname, join, relative } from "node:path";
 import { expect, it, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
-import { defaultOptions } from "../../src/options/scopes.ts";
-import { watchedFiles } from "../../src/subjects/go/watched-files.ts";
-import { goPlugins } from "../../src/subjects/go-kinds/plugins.ts";
+import { watchedFiles } from "../../../go/src/subject/watched-files.ts";
+import { goPlugins } from "../../../options/src/go-plugins.ts";
+import { defaultOptions } from "../../../options/src/scopes.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { printed, start } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 
 it("--watch survives a renamed test, and its reports say what is wrong", async () => {
   const cwd = newDirectory();

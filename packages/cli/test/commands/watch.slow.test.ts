@@ -2,8 +2,8 @@ import { copyFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { signalAtPrompt, start } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 /** Replaces the file in one step, so that the command cannot find it empty. */

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
-import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";
+import type { BundledRaft } from "../../../typescript/src/loading/load.ts";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { runLines, start } from "../support/command.ts";
 import { failures, fileOf, identity, jobsOf, runAll } from "../support/rafts.ts";

@@ -3,9 +3,9 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { coverageKeys, invariantOf } from "@raft-stress/results";
 import { expect, it } from "vitest";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf, jobsOf, runAll } from "../support/rafts.ts";
 
 type Edit = readonly [file: string, find: string, replacement: string];

@@ -3,8 +3,8 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const command = "--go raft 2A -n 10 --seed 1 -x -p 1 -o logs";

@@ -4,10 +4,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
+import { project } from "../../../system/test/support/project.ts";
 import { runLines } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { npmEnvironment } from "../support/npm.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { runBodies } from "../support/user-tests.ts";
 

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { bundle, RaftThread } from "../../testing/raft-thread.mjs";
 import { runLines, start } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf, jobsOf } from "../support/rafts.ts";
 import { runBodies } from "../support/user-tests.ts";
 

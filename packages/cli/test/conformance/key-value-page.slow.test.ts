@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
+import { project } from "../../../system/test/support/project.ts";
 import { execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 // Builds my-kv.ts from the code in examples/tutorials/key-value.md, and runs its commands.

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { sample } from "../../../../scripts/test-parameters.mjs";
 import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
 import { flat } from "../../../results/test/flat-failure.ts";
-import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";
+import type { BundledRaft } from "../../../typescript/src/loading/load.ts";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { failures, fileOf, identity, jobsOf, jobsOfAllTests, runAll } from "../support/rafts.ts";
 

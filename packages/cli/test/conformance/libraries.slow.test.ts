@@ -3,9 +3,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, expect, it } from "vitest";
+import { project } from "../../../system/test/support/project.ts";
 import { runLines, start } from "../support/command.ts";
 import { npmEnvironment } from "../support/npm.ts";
-import { project } from "../support/project.ts";
 
 const libraries = ["pino@10", "winston@3", "mongoose@9", "dotenv@17", "@grpc/proto-loader@0.8"];
 

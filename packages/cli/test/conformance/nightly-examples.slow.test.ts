@@ -5,8 +5,8 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { bin, environment } from "../support/command.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 interface Workflow {

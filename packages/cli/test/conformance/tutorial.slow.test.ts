@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { beyondTests, labTests, paperTests } from "@raft-stress/harness";
 import { expect, it } from "vitest";
 import { scaled } from "../../../../scripts/test-parameters.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { start } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 import { failures, fileOf, jobsOf, runAll } from "../support/rafts.ts";
 
 /** The sections of the tutorial, one for each part of the lab, and 2P. */

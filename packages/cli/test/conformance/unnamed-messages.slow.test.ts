@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import { project } from "../../../system/test/support/project.ts";
 import { runLines, start } from "../support/command.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 /** Sends requests and replies one way, with only an id besides the fields of Figure 2. */

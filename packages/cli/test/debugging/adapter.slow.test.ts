@@ -1,9 +1,9 @@
 // What reports and `logs` show of a Raft that has an adapter, or entries that are not commands.
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
+import { project } from "../../../system/test/support/project.ts";
 import { type Line, runToAsk } from "../support/ask.ts";
 import { execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const example = (name: string) => readFileSync(fileOf(`examples/existing/${name}.ts`), "utf8");

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { transformSync } from "esbuild";
 import { beforeAll, describe, expect, it } from "vitest";
+import { project } from "../../../system/test/support/project.ts";
 import { runToAsk } from "../support/ask.ts";
 import { execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const callbacks = readFileSync(fileOf("examples/callbacks/raft.cjs"), "utf8");

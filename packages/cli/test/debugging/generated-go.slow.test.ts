@@ -13,10 +13,10 @@ import {
   generatedFile,
   writeGeneratedModule,
 } from "../../../go/test/support/generated-programs.ts";
-import { testKinds } from "../../src/subjects/go-kinds/test-kinds.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
+import { testKinds } from "../../src/go-workers/test-kinds.ts";
 import { logsIn } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 
 type Fields = Record<string, unknown>;
 

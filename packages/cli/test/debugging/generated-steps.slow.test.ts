@@ -3,9 +3,9 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { scaled } from "../../../../scripts/test-parameters.mjs";
+import { project } from "../../../system/test/support/project.ts";
 import { runToAsk } from "../support/ask.ts";
 import { generateSteps, raftRunning, stepSupport } from "../support/generated-steps.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const programsPerRun = 60;

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { sample, scaled } from "../../../../scripts/test-parameters.mjs";
+import { project } from "../../../system/test/support/project.ts";
 import { type Line, runToAsk } from "../support/ask.ts";
 import {
   fieldPattern,
@@ -11,7 +12,6 @@ import {
   raftWith,
   support,
 } from "../support/generated-programs.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const programsPerRun = 72;

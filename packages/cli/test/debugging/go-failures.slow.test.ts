@@ -7,9 +7,9 @@ import { has } from "../../../../scripts/programs.mjs";
 import { engines, sample } from "../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import type { PublicFailure } from "../../../results/test/flat-failure.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { runLines } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 
 async function fail(BUG: string, command: string) {
   const options = { cwd: faultyLab(), env: { BUG } };

@@ -16,13 +16,13 @@ import { plainValue, stateAt, type Timeline, textOf, valueAt } from "@raft-stres
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { engines } from "../../../../scripts/test-parameters.mjs";
+import { readCached, writeCached } from "../../../debugging/src/cache.ts";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { copyToEdit } from "../../../go/test/support/go-directories.ts";
-import { readCached, writeCached } from "../../src/debugging/cache.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { logsIn } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 /** Runs a test, and returns functions that ask its log. */

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import type { Scope, Timeline } from "@raft-stress/timeline";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { LongRun } from "../../src/debugging/long-run.ts";
-import { Progress } from "../../src/debugging/progress.ts";
+import { LongRun } from "../../../debugging/src/long-run.ts";
+import { Progress } from "../../../debugging/src/progress.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 describe.runIf(has("linux", "go"))("through the command", () => {

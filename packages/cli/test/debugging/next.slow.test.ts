@@ -11,10 +11,10 @@ import {
   replaceIn,
   sharedFixture,
 } from "../../../go/test/support/go-directories.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { logsIn } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const words = (text: string) => text.match(/'.*?'|\S+/g)!.map((it) => it.replaceAll("'", ""));

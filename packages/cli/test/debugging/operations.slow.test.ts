@@ -3,9 +3,9 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { serviceMutants } from "../../../../mutants/service/index.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { logsIn } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 async function reportOf(name: string) {

@@ -7,10 +7,10 @@ import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has, pathOf } from "../../../../scripts/programs.mjs";
 import { engines } from "../../../../scripts/test-parameters.mjs";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
-import { searchLimits } from "../../src/subjects/go/recording/find-again.ts";
+import { searchLimits } from "../../../go/src/subject/recording/find-again.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { logsIn } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const oneRun = "--go . -n 1 -p 1 --seed 1 --schedules in-turn".split(" ");

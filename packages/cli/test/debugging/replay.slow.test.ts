@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { logsIn, start } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const raft = fileOf("examples/lab-style/raft.ts");

@@ -1,9 +1,9 @@
 // What `logs` shows of TypeScript code. generated.slow.test.ts covers the statements that write.
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
+import { project } from "../../../system/test/support/project.ts";
 import { type Line, runToAsk } from "../support/ask.ts";
 import { execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const parts = `export class Tally {

@@ -1,11 +1,11 @@
 import { expect, it, vi } from "vitest";
-import { type OrderedRun, RunOrder } from "../../src/jobs/order.ts";
-import { TimeShares } from "../../src/jobs/time-shares.ts";
-import { longRunLimit, longRunLines } from "../../src/reports/long-runs.ts";
-import { count, emptyTally } from "../../src/results/tally.ts";
+import { type OrderedRun, RunOrder } from "../../../runner/src/jobs/order.ts";
+import { TimeShares } from "../../../runner/src/jobs/time-shares.ts";
+import { longRunLimit, longRunLines } from "../../../runner/src/results/long-runs.ts";
+import { count, emptyTally } from "../../../runner/src/results/tally.ts";
+import { finished, someTests } from "../../../runner/test/support/tests.ts";
 import { runLines, skipAhead, start } from "../support/command.ts";
 import { nodeScript } from "../support/portable.ts";
-import { finished, someTests } from "../support/tests.ts";
 
 /** Returns the iterations that each test has finished after 1000 ms on a made-up clock. */
 function iterationsOf(

@@ -1,7 +1,11 @@
 import { expect, it } from "vitest";
-import { commandLineSource, completeOptions, type RawOptions } from "../../src/options/complete.ts";
+import {
+  commandLineSource,
+  completeOptions,
+  type RawOptions,
+} from "../../../options/src/complete.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { frontendFor } from "../../src/reporter/frontend.ts";
-import { newDirectory } from "../support/project.ts";
 
 const optionsOf = (values: RawOptions) => completeOptions([commandLineSource(values)]).options;
 

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { holdsOtherData } from "../../src/options/earlier-reports.ts";
+import { holdsOtherData } from "../../../report/src/outputs/earlier-reports.ts";
+import { project } from "../../../system/test/support/project.ts";
 import { execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
 
 it.each([
   ["", false],

@@ -7,13 +7,18 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { namesWithRole, type SubjectKind, scopes, settingRoles } from "../../src/options/scopes.ts";
-import { shQuote } from "../../src/options/shell.ts";
-import { flagOf, type OptionName, optionNames } from "../../src/options/table.ts";
+import {
+  namesWithRole,
+  type SubjectKind,
+  scopes,
+  settingRoles,
+} from "../../../options/src/scopes.ts";
+import { flagOf, type OptionName, optionNames } from "../../../options/src/table.ts";
+import { shQuote } from "../../../system/src/shell.ts";
+import { project } from "../../../system/test/support/project.ts";
 import { bin, environment, logsIn, type RunLine, runLines } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { commandStart } from "../support/portable.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 /** Each probe reports what it sees and fails, unless PROBE says `pass` or `hang`. */

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
-import { impliedGo } from "../../src/options/go-paths.ts";
+import { impliedGo } from "../../../go/src/subject/go-paths.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { start } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 
 const test = (name: string) => `package p\n\nfunc ${name}(t *testing.T) {}\n`;
 const root = newDirectory();

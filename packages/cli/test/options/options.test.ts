@@ -8,11 +8,11 @@ import {
   environmentSource,
   misspeltVariables,
   type RawOptions,
-} from "../../src/options/complete.ts";
-import { configSources } from "../../src/options/config-file.ts";
-import { optionsDocument } from "../../src/options/document.ts";
-import { traceLevel } from "../../src/options/settings.ts";
-import { optionNames, optionTable } from "../../src/options/table.ts";
+} from "../../../options/src/complete.ts";
+import { configSources } from "../../../options/src/config-file.ts";
+import { optionsDocument } from "../../../options/src/document.ts";
+import { optionNames, optionTable } from "../../../options/src/table.ts";
+import { traceLevel } from "../../../runner/src/settings/run-settings.ts";
 import { wantsColour } from "../../src/terminal/output.ts";
 
 const complete = (values: RawOptions) => completeOptions([commandLineSource(values)]).options;

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { logsIn, runLines, start } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 import { TestRedis } from "../support/redis.ts";
 import { countsRefusals } from "../support/small-rafts.ts";
 

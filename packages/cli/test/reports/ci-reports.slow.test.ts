@@ -2,14 +2,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
-import { checkReportFiles } from "../../src/options/report-names.ts";
-import { count, emptyTally } from "../../src/results/tally.ts";
+import { completeOptions, type RawOptions } from "../../../options/src/complete.ts";
+import { checkReportFiles } from "../../../report/src/outputs/report-names.ts";
+import { markdownSummary, reportToGithub } from "../../../report/test/support/outputs.ts";
+import { count, emptyTally } from "../../../runner/src/results/tally.ts";
+import { ending, type FakeRun, finished, someTests } from "../../../runner/test/support/tests.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { start } from "../support/command.ts";
-import { markdownSummary, reportToGithub } from "../support/outputs.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
-import { ending, type FakeRun, finished, someTests } from "../support/tests.ts";
 
 const tally = emptyTally(someTests.slice(0, 3));
 const runs: FakeRun[] = [

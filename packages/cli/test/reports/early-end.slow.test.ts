@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { countRuns, fixtures, start, until } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 
 const test = "TestInitialElection2A";
 const names = ["junit.xml", "summary.md", "runs.jsonl"] as const;

@@ -5,8 +5,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 
 const cwd = join(import.meta.dirname, "../fixtures/go-blocks");
 

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { project } from "../../../system/test/support/project.ts";
 import { recipes } from "../subjects/exec/runners/recipes.mjs";
 import { type ExecutionOptions, execute } from "../support/in-process.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const [introduction, ...sections] = readFileSync(fileOf("docs/reference/json.md"), "utf8").split(

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
-import { usableMachine, workersFor } from "../../src/running/usable-machine.ts";
+import { usableMachine, workersFor } from "../../../runner/src/running/usable-machine.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { bin, fixtures } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 /** Each test has its own terminal, so that no key or output of an earlier one arrives late. */

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { environment, start } from "../support/command.ts";
-import { newDirectory, project } from "../support/project.ts";
 
 /** What the test with this name prints, and how it is shown. Five causes are shown in full. */
 const texts = {

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { startProgress } from "../../src/reports/progress.ts";
-import { count, emptyTally } from "../../src/results/tally.ts";
-import { finished, testInfo } from "../support/tests.ts";
+import { count, emptyTally } from "../../../runner/src/results/tally.ts";
+import { finished, testInfo } from "../../../runner/test/support/tests.ts";
+import { startProgress } from "../../src/reporter/progress.ts";
 
 it("prints another line only after more runs have finished", () => {
   vi.useFakeTimers();

@@ -3,29 +3,33 @@ import { join } from "node:path";
 import { coverageKeys } from "@raft-stress/results";
 import type { CommandFact, QualificationKind } from "@raft-stress/results/facts";
 import { describe, expect, it } from "vitest";
-import { failureWith } from "../../../results/test/flat-failure.ts";
-import { ResultReader } from "../../src/api/results.ts";
-import { type ReportParts, reportData } from "../../src/reports/html.ts";
-import { createPaints } from "../../src/reports/paints.ts";
-import { remarks } from "../../src/reports/remarks.ts";
-import { reportOf } from "../../src/reports/report.ts";
-import { warningLines } from "../../src/reports/warnings.ts";
-import { qualificationsOf } from "../../src/results/qualifications/list.ts";
-import type { RunResult } from "../../src/results/run-result.ts";
-import { readEarlierRuns, testRecord, writeRecord } from "../../src/results/runs-record.ts";
-import { count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
-import { exitStatus, unmetRequirements } from "../../src/running/conclusion.ts";
-import { start } from "../support/command.ts";
+import { type ReportParts, reportData } from "../../../report/src/outputs/html.ts";
+import { createPaints } from "../../../report/src/outputs/paints.ts";
+import { remarks } from "../../../report/src/outputs/remarks.ts";
+import { reportOf } from "../../../report/src/outputs/report.ts";
 import {
   closingLines,
   junitReport,
   markdownSummary,
   reportToGithub,
   summaryLine,
-} from "../support/outputs.ts";
-import { newDirectory, project } from "../support/project.ts";
+} from "../../../report/test/support/outputs.ts";
+import { failureWith } from "../../../results/test/flat-failure.ts";
+import { qualificationsOf } from "../../../runner/src/results/qualifications/list.ts";
+import type { RunResult } from "../../../runner/src/results/run-result.ts";
+import {
+  readEarlierRuns,
+  testRecord,
+  writeRecord,
+} from "../../../runner/src/results/runs-record.ts";
+import { count, emptyTally, mergeTallies, type Tally } from "../../../runner/src/results/tally.ts";
+import { warningLines } from "../../../runner/src/results/warnings.ts";
+import { exitStatus, unmetRequirements } from "../../../runner/src/running/conclusion.ts";
+import { ending, finished, someTests } from "../../../runner/test/support/tests.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
+import { ResultReader } from "../../src/api/results.ts";
+import { start } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
-import { ending, finished, someTests } from "../support/tests.ts";
 
 const fact = (given: CommandFact) => ({ facts: [given] });
 const retried = failureWith({ cause: "late" });

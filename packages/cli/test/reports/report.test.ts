@@ -1,21 +1,27 @@
 import { readFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { completeOptions } from "../../src/options/complete.ts";
-import { runSettings } from "../../src/options/settings.ts";
-import { runLine, startLine } from "../../src/reports/json-lines.ts";
-import { NewCauses } from "../../src/reports/new-causes.ts";
-import { createPaints } from "../../src/reports/paints.ts";
-import { testLines, totalLine } from "../../src/reports/panel-lines.ts";
-import { failureLine, heartbeatLine } from "../../src/reports/progress.ts";
-import { shownRows } from "../../src/reports/shown-rows.ts";
-import { causesOfRun } from "../../src/results/cause-count.ts";
-import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
-import { goalOf } from "../../src/running/goal.ts";
-import { typeScriptType } from "../../src/subjects/typescript/subject-type.ts";
-import { renderTable, summaryLine } from "../support/outputs.ts";
+import { completeOptions } from "../../../options/src/complete.ts";
+import { runLine, startLine } from "../../../report/src/outputs/json-lines.ts";
+import { NewCauses } from "../../../report/src/outputs/new-causes.ts";
+import { createPaints } from "../../../report/src/outputs/paints.ts";
+import { shownRows } from "../../../report/src/outputs/shown-rows.ts";
+import { renderTable, summaryLine } from "../../../report/test/support/outputs.ts";
+import { causesOfRun } from "../../../runner/src/results/cause-count.ts";
+import { count, emptyTally, type Tally } from "../../../runner/src/results/tally.ts";
+import { goalOf } from "../../../runner/src/running/goal.ts";
+import { runSettings } from "../../../runner/src/settings/run-settings.ts";
+import {
+  ending,
+  type FakeRun,
+  finished,
+  someTests,
+  testInfo,
+} from "../../../runner/test/support/tests.ts";
+import { typeScriptType } from "../../../typescript/src/subject-type.ts";
+import { testLines, totalLine } from "../../src/reporter/panel-lines.ts";
+import { failureLine, heartbeatLine } from "../../src/reporter/progress.ts";
 import { fileOf } from "../support/rafts.ts";
-import { ending, type FakeRun, finished, someTests, testInfo } from "../support/tests.ts";
 
 const plain = createPaints(false);
 const coloured = createPaints(true);

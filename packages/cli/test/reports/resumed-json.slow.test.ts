@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { runLines, start } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 
 it("--json has each run once after a killed command is resumed", async () => {
   const cwd = newDirectory();

@@ -10,9 +10,9 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { faultyServer } from "../../../go/test/support/server-mutants.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { flaky } from "../support/flaky.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { mergeWithAllOutputs } from "./all-outputs.ts";
 

@@ -1,20 +1,20 @@
 import { fileURLToPath } from "node:url";
 import { coverageKeys, invariantKeys } from "@raft-stress/results";
 import { expect, it } from "vitest";
-import { completeOptions } from "../../src/options/complete.ts";
-import type { ClosingOptions } from "../../src/reports/closing-options.ts";
-import { createPaints } from "../../src/reports/paints.ts";
-import { statsLines } from "../../src/reports/stats-lines.ts";
-import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
-import { unmetRequirements } from "../../src/running/conclusion.ts";
+import { completeOptions } from "../../../options/src/complete.ts";
+import type { ClosingOptions } from "../../../report/src/outputs/closing-options.ts";
+import { createPaints } from "../../../report/src/outputs/paints.ts";
+import { statsLines } from "../../../report/src/outputs/stats-lines.ts";
 import {
   closingLines,
   junitReport,
   markdownSummary,
   renderTable,
   type TableOptions,
-} from "../support/outputs.ts";
-import { ending, type FakeRun, finished, someTests } from "../support/tests.ts";
+} from "../../../report/test/support/outputs.ts";
+import { count, emptyTally, type Tally } from "../../../runner/src/results/tally.ts";
+import { unmetRequirements } from "../../../runner/src/running/conclusion.ts";
+import { ending, type FakeRun, finished, someTests } from "../../../runner/test/support/tests.ts";
 
 // The expected texts are in the files of ./texts. To write them again:
 //

@@ -3,13 +3,13 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { count, emptyTally } from "../../src/results/tally.ts";
-import { unmetRequirements } from "../../src/running/conclusion.ts";
+import { count, emptyTally } from "../../../runner/src/results/tally.ts";
+import { unmetRequirements } from "../../../runner/src/running/conclusion.ts";
+import { finished, someTests } from "../../../runner/test/support/tests.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { runLines, skipAhead, start, until, withDeadlineWhen } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { nodeScript } from "../support/portable.ts";
-import { newDirectory, project } from "../support/project.ts";
-import { finished, someTests } from "../support/tests.ts";
 
 it("a test that --for leaves no time for is named", async () => {
   const script = nodeScript(`

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { start } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 
 const env = { NODE_OPTIONS: `--import ${new URL("../support/small-disk.mjs", import.meta.url)}` };
 

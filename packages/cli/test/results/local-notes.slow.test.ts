@@ -1,11 +1,11 @@
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { latestFailures } from "../../src/sessions/replay/stored-results.ts";
+import { latestFailures } from "../../../replay/src/stored-results.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { logsIn, start } from "../support/command.ts";
 import { asCommand, execute } from "../support/in-process.ts";
 import { exitWith } from "../support/portable.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { election } from "../support/small-rafts.ts";
 
 const run = (cwd: string, status: number, output: string) =>

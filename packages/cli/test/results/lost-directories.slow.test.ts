@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { bin, environment, start } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 
 it("creates the directories of reports and of the history", async () => {
   const cwd = newDirectory();

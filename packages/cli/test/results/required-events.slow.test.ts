@@ -9,13 +9,13 @@ import {
   requiredVerbsOf,
 } from "../../../go-servers/src/requirements.ts";
 import { clusterScenarios } from "../../../go-servers/src/scenarios.ts";
-import { withSkippedFaultTests } from "../../src/results/fault-tests.ts";
-import { qualificationsOf } from "../../src/results/qualifications/list.ts";
-import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
+import { withSkippedFaultTests } from "../../../runner/src/results/fault-tests.ts";
+import { qualificationsOf } from "../../../runner/src/results/qualifications/list.ts";
+import { count, emptyTally, mergeTallies } from "../../../runner/src/results/tally.ts";
+import { finished, someTests } from "../../../runner/test/support/tests.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
-import { finished, someTests } from "../support/tests.ts";
 
 describe("the tests of faults", () => {
   const typescript = [

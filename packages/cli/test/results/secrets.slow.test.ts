@@ -5,10 +5,10 @@ import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { runLines } from "../support/command.ts";
 import { type ExecutionOptions, execute } from "../support/in-process.ts";
 import { nodeScript } from "../support/portable.ts";
-import { newDirectory, project } from "../support/project.ts";
 
 const token = "made-up-token-4711";
 

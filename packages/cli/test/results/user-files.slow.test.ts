@@ -12,18 +12,18 @@ import {
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { writeCached } from "../../src/debugging/cache.ts";
-import { writeAccepted } from "../../src/results/accepted/edit-file.ts";
-import { DiskReserve } from "../../src/results/disk-reserve.ts";
-import { appendHistory, checkHistory } from "../../src/results/history/file.ts";
-import { LogStore } from "../../src/results/log-store.ts";
-import { writeRecord } from "../../src/results/runs-record.ts";
-import { readTrials, saveTrials } from "../../src/subjects/go/shrinking/trial-store.ts";
-import { keepBinary } from "../../src/subjects/process/kept-binary.ts";
-import { unwrittenSentences } from "../../src/terminal/unwritten-files.ts";
+import { writeCached } from "../../../debugging/src/cache.ts";
+import { readTrials, saveTrials } from "../../../go/src/subject/shrinking/trial-store.ts";
+import { keepBinary } from "../../../processes/src/kept-binary.ts";
+import { writeAccepted } from "../../../runner/src/results/accepted/edit-file.ts";
+import { DiskReserve } from "../../../runner/src/results/disk-reserve.ts";
+import { appendHistory, checkHistory } from "../../../runner/src/results/history/file.ts";
+import { LogStore } from "../../../runner/src/results/log-store.ts";
+import { writeRecord } from "../../../runner/src/results/runs-record.ts";
+import { unwrittenSentences } from "../../../system/src/unwritten-files.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { start } from "../support/command.ts";
 import { nodeScript } from "../support/portable.ts";
-import { newDirectory } from "../support/project.ts";
 import { obstacles, plant, stateOf } from "../support/user-files.ts";
 
 const failing = ["--exec", nodeScript("process.exit(1)"), "T", "-n", "1"];

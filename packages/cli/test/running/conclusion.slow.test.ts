@@ -6,8 +6,8 @@ import fc from "fast-check";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { scaled } from "../../../../scripts/test-parameters.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory } from "../support/project.ts";
 
 const module = newDirectory();
 

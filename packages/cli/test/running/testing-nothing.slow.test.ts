@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { engines } from "../../../../scripts/test-parameters.mjs";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { start } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 interface Way {

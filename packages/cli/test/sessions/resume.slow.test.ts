@@ -14,7 +14,8 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { FinishedIterations } from "../../src/reports/run-recorder.ts";
+import { FinishedIterations } from "../../../runner/src/stages/run-recorder.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import {
   type CommandOptions,
   countReads,
@@ -23,7 +24,6 @@ import {
   until,
 } from "../support/command.ts";
 import { execute as executeWithSeed } from "../support/in-process.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { sometimesThrows } from "../support/small-rafts.ts";
 
 /** A directory records the seed of its runs, so these commands do not get the fixed one. */

@@ -5,17 +5,17 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { controlOf } from "../../src/results/control.ts";
-import { samplesOf } from "../../src/results/samples.ts";
-import { filesChangedSince } from "../../src/sessions/control/failed-code.ts";
-import { readStoredResults } from "../../src/sessions/replay/stored-results.ts";
-import { readPaths } from "../../src/sessions/tested-code/read-files.ts";
-import { execSubject } from "../../src/subjects/exec/subject.ts";
-import { execType } from "../../src/subjects/exec/subject-type.ts";
-import { changedVariables, variablesIn } from "../../src/subjects/process/variables.ts";
+import { execSubject } from "../../../exec/src/subject.ts";
+import { execType } from "../../../exec/src/subject-type.ts";
+import { readStoredResults } from "../../../replay/src/stored-results.ts";
+import { controlOf } from "../../../runner/src/results/control.ts";
+import { samplesOf } from "../../../runner/src/results/samples.ts";
+import { changedVariables, variablesIn } from "../../../runner/src/results/variables.ts";
+import { filesChangedSince } from "../../../runner/src/stages/control/failed-code.ts";
+import { readPaths } from "../../../runner/src/stages/tested-code/read-files.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { logsIn } from "../support/command.ts";
 import { asCommand, execute } from "../support/in-process.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 function failureIn(directory: string) {

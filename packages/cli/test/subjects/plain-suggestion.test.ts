@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
-import { suggestNextCommand } from "../../src/reports/suggestions.ts";
-import { count, emptyTally } from "../../src/results/tally.ts";
-import { goSubject } from "../../src/subjects/go/subject.ts";
-import { goPlugins } from "../../src/subjects/go-kinds/plugins.ts";
-import { project } from "../support/project.ts";
-import { finished, testInfo } from "../support/tests.ts";
+import { goSubject } from "../../../go/src/subject/subject.ts";
+import { completeOptions, type RawOptions } from "../../../options/src/complete.ts";
+import { goPlugins } from "../../../options/src/go-plugins.ts";
+import { suggestNextCommand } from "../../../report/src/outputs/suggestions.ts";
+import { count, emptyTally } from "../../../runner/src/results/tally.ts";
+import { finished, testInfo } from "../../../runner/test/support/tests.ts";
+import { project } from "../../../system/test/support/project.ts";
 
 it("suggests the race detector if there is one, then stalls, and then nothing", () => {
   const directory = project({

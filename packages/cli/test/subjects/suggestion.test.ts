@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { catalogue } from "../../src/jobs/catalogue.ts";
-import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
-import { shellWord } from "../../src/options/shell.ts";
-import { suggestNextCommand } from "../../src/reports/suggestions.ts";
-import { count, emptyTally } from "../../src/results/tally.ts";
-import { subjectFor } from "../../src/subjects/choose.ts";
+import { completeOptions, type RawOptions } from "../../../options/src/complete.ts";
+import { subjectFor } from "../../../options/src/subjects.ts";
+import { suggestNextCommand } from "../../../report/src/outputs/suggestions.ts";
+import { count, emptyTally } from "../../../runner/src/results/tally.ts";
+import { finished, testInfo } from "../../../runner/test/support/tests.ts";
+import { shellWord } from "../../../system/src/shell.ts";
+import { catalogue } from "../../../typescript/src/catalogue.ts";
 import { execute } from "../support/in-process.ts";
 import { commandStart } from "../support/portable.ts";
-import { finished, testInfo } from "../support/tests.ts";
 
 describe("the next command after clean runs", () => {
   const lab = testInfo("TestBackup2B", "2B");

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import type { Scope } from "@raft-stress/timeline";
 import { expect } from "vitest";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { logsIn } from "./command.ts";
 import { execute } from "./in-process.ts";
-import { newDirectory } from "./project.ts";
 import { recordRun } from "./recorded-run.ts";
 
 /** An entry, or a server's state. */

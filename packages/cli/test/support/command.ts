@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
-import { newDirectory } from "./project.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 
 export const bin = fileURLToPath(new URL("../../bin/raft-stress.mjs", import.meta.url));
 

@@ -1,10 +1,10 @@
 // Executes command lines in the process of the test. Half of a short command's CPU time is Node's
 // cold start, which a test need not pay again for every case of a path.
-import { setNamedBuiltIns } from "../../src/options/invocation.ts";
+import { setNamedBuiltIns } from "../../../options/src/invocation.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { runProgram } from "../../src/program.ts";
 import { describeError } from "../../src/terminal/error-text.ts";
 import { bin, type CommandOptions, environment } from "./command.ts";
-import { newDirectory } from "./project.ts";
 
 export type ExecutionOptions = Pick<CommandOptions, "cwd" | "env">;
 

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { withLock } from "../../../../scripts/lock.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { npmEnvironment as env } from "./npm.ts";
-import { newDirectory } from "./project.ts";
 import { fileOf } from "./rafts.ts";
 
 /** An npm project outside the repository, with a space in its path. */

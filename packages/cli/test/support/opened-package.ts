@@ -3,15 +3,19 @@
 
 import { formatSeed, parseSeed, type RunFailure, runSeed } from "@raft-stress/results";
 import { afterAll } from "vitest";
+import { ExplainedRuns } from "../../../go/src/subject/explained-runs.ts";
+import { openGo } from "../../../go/src/subject/go-suite.ts";
+import { discard, type JudgedRun, outputOf } from "../../../go/src/subject/virtual-runs.ts";
+import type { ServerRun } from "../../../go-servers/src/subject/server-run.ts";
+import {
+  commandLineSource,
+  completeOptions,
+  type RawOptions,
+} from "../../../options/src/complete.ts";
+import { goPlugins } from "../../../options/src/go-plugins.ts";
 import { flat } from "../../../results/test/flat-failure.ts";
-import { commandLineSource, completeOptions, type RawOptions } from "../../src/options/complete.ts";
+import { openRequest } from "../../../runner/src/running/open-session.ts";
 import { frontendFor } from "../../src/reporter/frontend.ts";
-import { openRequest } from "../../src/running/open-session.ts";
-import { ExplainedRuns } from "../../src/subjects/go/explained-runs.ts";
-import { openGo } from "../../src/subjects/go/go-suite.ts";
-import { discard, type JudgedRun, outputOf } from "../../src/subjects/go/virtual-runs.ts";
-import { goPlugins } from "../../src/subjects/go-kinds/plugins.ts";
-import type { ServerRun } from "../../src/subjects/go-servers/server-run.ts";
 import { asCommand } from "./in-process.ts";
 
 export interface Case {

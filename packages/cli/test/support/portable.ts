@@ -1,8 +1,8 @@
 // Lets a test run on Linux, macOS and Windows.
 import { writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
-import { shQuote } from "../../src/options/shell.ts";
-import { newDirectory } from "./project.ts";
+import { shQuote } from "../../../system/src/shell.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 
 const isWindows = process.platform === "win32";
 

@@ -3,8 +3,8 @@ import { labTests, type RunSettings } from "@raft-stress/harness";
 import type { Job } from "@raft-stress/results";
 import { Piscina } from "piscina";
 import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
-import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";
-import { engineResourceLimits } from "../../src/subjects/typescript/workers/thread-settings.ts";
+import type { BundledRaft } from "../../../typescript/src/loading/load.ts";
+import { engineResourceLimits } from "../../../typescript/src/workers/thread-settings.ts";
 import { plainSettings } from "../../testing/raft-thread.mjs";
 
 const root = new URL("../../../../", import.meta.url);

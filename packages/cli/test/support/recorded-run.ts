@@ -1,14 +1,14 @@
 // Records the run of a log once, so that a test can ask it many questions without a replay.
 
 import { type Scope, wholeRun } from "@raft-stress/timeline";
-import { answer } from "../../src/debugging/answer.ts";
-import { loggedRun } from "../../src/debugging/of-log.ts";
-import type { Question } from "../../src/debugging/question.ts";
-import { completeOptions } from "../../src/options/complete.ts";
+import { answer } from "../../../debugging/src/answer.ts";
+import { loggedRun } from "../../../debugging/src/of-log.ts";
+import type { Question } from "../../../debugging/src/question.ts";
+import { completeOptions } from "../../../options/src/complete.ts";
+import { logRequest, readHeader } from "../../../replay/src/log-request.ts";
+import { createPaints } from "../../../report/src/outputs/paints.ts";
+import { openRequest } from "../../../runner/src/running/open-session.ts";
 import { frontendFor } from "../../src/reporter/frontend.ts";
-import { createPaints } from "../../src/reports/paints.ts";
-import { openRequest } from "../../src/running/open-session.ts";
-import { logRequest, readHeader } from "../../src/sessions/replay/log-request.ts";
 import { asCommand, type ExecutionOptions } from "./in-process.ts";
 
 const asJson = { isJson: true, isWhole: true, width: 200, paint: createPaints(false) };

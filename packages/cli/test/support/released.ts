@@ -1,8 +1,8 @@
 // Gives tests the programs and data of released commits.
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { execute } from "./in-process.ts";
-import { newDirectory } from "./project.ts";
 import { fileOf } from "./rafts.ts";
 
 /** Returns the absolute path of a file such as `70fd96d8/history.jsonl`. */

@@ -1,6 +1,6 @@
 // The worker thread of `runAll` in rafts.ts.
-import { loadEngine } from "../../dist/subjects/typescript/workers/engine.js";
-import { loadSubject } from "../../dist/subjects/typescript/workers/subject.js";
+import { loadEngine } from "../../../typescript/dist/workers/engine.js";
+import { loadSubject } from "../../../typescript/dist/workers/subject.js";
 
 const engine = loadEngine();
 const settings = { clock: "virtual" };

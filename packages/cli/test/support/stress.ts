@@ -1,8 +1,8 @@
 import { createRequire } from "node:module";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import type * as api from "../../src/api/stress.ts";
 import type { StressOptions } from "../../src/api/types.ts";
 import { environment } from "./command.ts";
-import { newDirectory } from "./project.ts";
 import { fileOf } from "./rafts.ts";
 
 /** The main export of the package. */

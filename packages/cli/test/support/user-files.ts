@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { newDirectory } from "./project.ts";
+import { newDirectory } from "../../../system/test/support/project.ts";
 
 /** Describes a file, a directory with its entries, or a link with its target. */
 export function stateOf(path: string): unknown {

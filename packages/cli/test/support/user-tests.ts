@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import type { RunSettings } from "@raft-stress/harness";
 import type { IterationResult } from "../../../results/src/run/simulated-run.ts";
+import { project } from "../../../system/test/support/project.ts";
 import { bundle, RaftThread } from "../../testing/raft-thread.mjs";
-import { project } from "./project.ts";
 import { jobsOf } from "./rafts.ts";
 
 interface Options {

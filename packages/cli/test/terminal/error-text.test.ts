@@ -1,7 +1,7 @@
 import { CommanderError } from "commander";
 import { describe, expect, it } from "vitest";
+import { exitCodes, UserError } from "../../../system/src/exit-codes.ts";
 import { describeError } from "../../src/terminal/error-text.ts";
-import { exitCodes, UserError } from "../../src/terminal/exit-codes.ts";
 
 describe("the message for an error that ended the command", () => {
   it("is one sentence if the user can correct the error", () => {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
 import {
   bin,
   countRuns,
@@ -16,7 +17,6 @@ import {
   start,
   until,
 } from "../support/command.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { countsRefusals } from "../support/small-rafts.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { createPaints } from "../../src/reports/paints.ts";
+import { createPaints } from "../../../report/src/outputs/paints.ts";
 import { describeLink, findPage, manualPages } from "../../src/terminal/manual.ts";
 import { formatMarkdown } from "../../src/terminal/markdown.ts";
 

@@ -2,10 +2,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
-import { bundleRaft } from "../../src/subjects/typescript/loading/bundle.ts";
-import { parseJson } from "../../src/terminal/text-file.ts";
+import { parseJson } from "../../../system/src/text-file.ts";
+import { newDirectory, project } from "../../../system/test/support/project.ts";
+import { bundleRaft } from "../../../typescript/src/loading/bundle.ts";
 import { execute } from "../support/in-process.ts";
-import { newDirectory, project } from "../support/project.ts";
 import { election } from "../support/small-rafts.ts";
 
 const cwd = newDirectory();

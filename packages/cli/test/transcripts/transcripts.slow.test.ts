@@ -3,8 +3,8 @@ import { delimiter, join } from "node:path";
 import { execa } from "execa";
 import { it, type TestContext } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../system/test/support/project.ts";
 import { bin, environment } from "../support/command.ts";
-import { newDirectory } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { here, names, withoutDurations, withoutTableTimes } from "./transcripts.ts";
 

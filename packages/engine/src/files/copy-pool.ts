@@ -1,9 +1,9 @@
 import { join } from "node:path";
+import { removeTree } from "@raft-stress/system/remove";
+import { createTemporaryDirectory, removeTemporaryDirectory } from "@raft-stress/system/temporary";
 import type { DirectoryEntry } from "./entries.ts";
 import type { RunLayout } from "./layout.ts";
 import { realPath } from "./paths.ts";
-import { removeTree } from "./remove.ts";
-import { createTemporaryDirectory, removeTemporaryDirectory } from "./temporary.ts";
 import { type CopyStyle, WorkingCopy } from "./working-copy.ts";
 
 /** Pools are shared, because one command may test a hundred packages of a module. */

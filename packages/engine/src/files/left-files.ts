@@ -1,9 +1,9 @@
 import { chmodSync, lstatSync, readdirSync, readFileSync } from "node:fs";
 import type { LeftFile } from "@raft-stress/system/files";
+import { restorePermissions } from "@raft-stress/system/remove";
 import { type Created, hasStamp, type PathTree } from "./changes.ts";
 import type { RunLayout } from "./layout.ts";
 import { unlessUnreadable } from "./paths.ts";
-import { restorePermissions } from "./remove.ts";
 import type { WorkingCopy } from "./working-copy.ts";
 
 /** Larger files are not kept. */

@@ -6,6 +6,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { removeTree } from "@raft-stress/system/remove";
 import {
   type Children,
   type Created,
@@ -18,7 +19,6 @@ import {
 import type { DirectoryEntry, TreeEntry } from "./entries.ts";
 import { hiddenWritesIn, type MayHideWrite } from "./mapped-writes.ts";
 import { isDenied, isMissing, unlessUnreadable } from "./paths.ts";
-import { removeTree } from "./remove.ts";
 
 /** What differs between the engines and real time. */
 export interface CopyStyle {

@@ -1,8 +1,8 @@
 import { readdirSync } from "node:fs";
 import { attempt } from "@raft-stress/system/attempt";
 import { readOrEmpty } from "@raft-stress/system/files";
+import { limitOutput } from "@raft-stress/system/log-limit";
 import { processStat, sendSignal } from "@raft-stress/system/processes";
-import { limitOutput } from "../run/log-limit.ts";
 import { runLimitMs, type StopReason } from "../run/runner.ts";
 import { readRun, stopWithStacks } from "./shared-memory.ts";
 

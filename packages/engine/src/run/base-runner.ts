@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { createTemporaryDirectory, removeTemporaryDirectory } from "@raft-stress/system/temporary";
 import type { EnvVariables } from "@raft-stress/system/variables";
 import { userVariables, variableHashesOf } from "@raft-stress/system/variables";
 import { runArguments } from "../arguments.ts";
@@ -7,7 +8,6 @@ import { type RunLayout, runLayoutOf } from "../files/layout.ts";
 import { RunCopies, type RunCopy } from "../files/run-copies.ts";
 import { FileSelection } from "../files/selection.ts";
 import { copyLimitsFor } from "../files/size.ts";
-import { createTemporaryDirectory, removeTemporaryDirectory } from "../files/temporary.ts";
 import type { CopyStyle } from "../files/working-copy.ts";
 import type { EngineJob, EngineOptions, EngineRun, RunSetup } from "./runner.ts";
 import { type GoSchedule, scheduleOf, scheduleVariables } from "./schedule.ts";

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { hexHash } from "@raft-stress/system/hash";
-import { LimitedLog } from "./log-limit.ts";
+import { LimitedLog } from "@raft-stress/system/log-limit";
 
 /** Output up to this size is read from its file completely. */
 const maxInMemoryBytes = 1024 * 1024;

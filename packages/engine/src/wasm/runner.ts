@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
+import { limitOutput } from "@raft-stress/system/log-limit";
 import { Piscina } from "piscina";
 import { sourcePrefix } from "../files/layout.ts";
 import type { RunCopy } from "../files/run-copies.ts";
 import type { FileSelection } from "../files/selection.ts";
 import { BaseRunner, type LaunchOptions } from "../run/base-runner.ts";
-import { limitOutput } from "../run/log-limit.ts";
 import { takeOutput, withRealPaths } from "../run/output.ts";
 import {
   type EngineJob,

@@ -1,8 +1,8 @@
 // Says which of a lab's servers has made a record.
 
-import type { ServerLabel } from "@raft-stress/go/diagnose";
-import { ownFrames } from "@raft-stress/go/diagnose";
 import type { Attribution, ExecutionRecord } from "@raft-stress/go/recorder";
+import type { ServerLabel } from "@raft-stress/go-output";
+import { ownFrames } from "@raft-stress/go-output";
 import { testerEntry } from "@raft-stress/timeline/trace";
 
 export function labAttribution(): Attribution {

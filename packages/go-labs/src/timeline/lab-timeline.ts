@@ -1,7 +1,6 @@
 // Joins a lab's execution records and the traces of its Raft groups into one timeline.
 
 import type { RunEnd } from "@raft-stress/engine/run/runner";
-import { ownFrames } from "@raft-stress/go/diagnose";
 import type { ExecutionRecord, WantedRecords } from "@raft-stress/go/recorder";
 import {
   type DraftEntry,
@@ -9,6 +8,7 @@ import {
   TimelineRecorder,
   wholeValue,
 } from "@raft-stress/go/recorder";
+import { ownFrames } from "@raft-stress/go-output";
 import type { RunFailure } from "@raft-stress/results";
 import {
   messageTopics,

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import type { InvariantViolation } from "@raft-stress/checks/invariants";
-import { functionOf, siteOf } from "@raft-stress/go/diagnose";
+import { functionOf, siteOf } from "@raft-stress/go-output";
 import { formatSeconds, type Site } from "@raft-stress/results";
 import type { Library } from "./library.ts";
 import type { LibraryReport, LibraryReports } from "./reports.ts";

@@ -1,8 +1,8 @@
 // Describes a violated invariant: what happened, at which lines, and whose code is at fault.
 
 import { type InvariantViolation, violatedInvariant } from "@raft-stress/checks/invariants";
-import { functionOf, qualifiedLineOf } from "@raft-stress/go/diagnose";
 import type { RaftEvent } from "@raft-stress/go/raft";
+import { functionOf, qualifiedLineOf } from "@raft-stress/go-output";
 import { type RunFailure, runFailure, withFindings } from "@raft-stress/results";
 import type { FailureHints } from "../failure.ts";
 import { type BlameContext, blame, blameSeparateBootstrap, restartOf } from "./blame.ts";

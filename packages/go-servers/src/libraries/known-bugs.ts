@@ -1,7 +1,7 @@
 // Recognizes the bugs of hashicorp/raft in docs/reference/bugs-found.md. A bug of the application
 // can have the same symptom, so each needs evidence of its mechanism.
 
-import { functionOf } from "@raft-stress/go/diagnose";
+import { functionOf } from "@raft-stress/go-output";
 import {
   formatSeconds,
   invariantOf,

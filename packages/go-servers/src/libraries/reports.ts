@@ -1,8 +1,8 @@
 // Collects the reports of runtime/rafts. All are kept, because servers mention each other's names
 // before it is known which process has which name.
 import type { Report } from "@raft-stress/engine/run/reader";
-import type { GoFrame } from "@raft-stress/go/diagnose";
 import { ReportLimit } from "@raft-stress/go/raft";
+import type { GoFrame } from "@raft-stress/go-output";
 
 /** The kinds of reports as runtime/rafts/common/reports.go numbers them, with their values. */
 export const reportKinds = {

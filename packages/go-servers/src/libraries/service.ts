@@ -1,5 +1,5 @@
 // Translates the reports of a library about the application on top of it.
-import { moduleFrames } from "@raft-stress/go/diagnose";
+import { moduleFrames } from "@raft-stress/go-output";
 import type { Restore, ServiceEvent } from "../service-events.ts";
 import { type LibraryReport, type LibraryReports, reportKinds } from "./reports.ts";
 

@@ -1,6 +1,6 @@
 // The source lines behind the reports of a library.
 
-import { functionOf, type GoFrame, isGoFrame, siteOf } from "@raft-stress/go/diagnose";
+import { functionOf, type GoFrame, isGoFrame, siteOf } from "@raft-stress/go-output";
 import type { Site } from "@raft-stress/results";
 import { readLines } from "@raft-stress/system/files";
 import type { Library } from "./library.ts";

@@ -1,7 +1,7 @@
 // Explains a liveness failure of real servers: who stopped doing what, and what it logged then.
 import { linesLoggedAt, loggedStep } from "@raft-stress/checks/explain";
-import { functionOf, siteOf } from "@raft-stress/go/diagnose";
 import { type EventNumbering, eventAt as numberOf } from "@raft-stress/go/recorder";
+import { functionOf, siteOf } from "@raft-stress/go-output";
 import {
   type LeadBasis,
   leadAt,

@@ -1,6 +1,7 @@
 // Collects the reports of runtime/assertions, and turns failed assertions into failures.
 
 import type { Report } from "@raft-stress/engine/run/reader";
+import { type GoFrame, isGoFrame, lineOf, parseFrame, siteOf } from "@raft-stress/go-output";
 import {
   causeOf,
   type FailedTest,
@@ -11,8 +12,6 @@ import {
   type Verdict,
   withFurtherFailures,
 } from "@raft-stress/results";
-import { type GoFrame, isGoFrame, lineOf, parseFrame } from "../verdict/frames.ts";
-import { siteOf } from "../verdict/sites.ts";
 import type { Assertion, AssertionType } from "./sdk.ts";
 
 type Head = readonly [

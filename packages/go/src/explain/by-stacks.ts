@@ -1,9 +1,9 @@
 // Explains the failure of any test from its output and its stacks. It needs no execution records.
 
 import type { RunEnd } from "@raft-stress/engine/run/runner";
+import { ownFrames } from "@raft-stress/go-output";
 import type { TimedVerdict } from "@raft-stress/results";
 import { isHang } from "@raft-stress/results";
-import { ownFrames } from "../verdict/frames.ts";
 import { crashIn, goroutinesOf } from "../verdict/processes.ts";
 import { categorize, type FailureCategory, isStall } from "./categories.ts";
 import { withExplanation } from "./explanation.ts";

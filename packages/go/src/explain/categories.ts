@@ -1,7 +1,7 @@
 // Classifies a failure by the test's message. No other part of the explainer parses that message.
 
+import { differenceText, type WrongValue, wrongValueIn } from "@raft-stress/go-output";
 import { isHang, isViolation, type RunFailure, symptomOf } from "@raft-stress/results";
-import { differenceText, type WrongValue, wrongValueIn } from "../verdict/wrong-value.ts";
 
 export type FailureCategory =
   | { readonly kind: "violation" | "crash" | "race" | "other" }

@@ -1,6 +1,7 @@
 // Adds what an explainer has chosen to a failure.
 
 import type { ToldStory } from "@raft-stress/checks/operations";
+import { isTesterFile } from "@raft-stress/go-output";
 import type { WrongDelivery } from "@raft-stress/results";
 import {
   invariantOf,
@@ -11,7 +12,6 @@ import {
   withFindings,
   withObserved,
 } from "@raft-stress/results";
-import { isTesterFile } from "../verdict/tester-files.ts";
 import { type FailureCategory, isStall } from "./categories.ts";
 
 interface Chosen {

@@ -1,8 +1,8 @@
 // The records of a failed run, indexed by kind, goroutine, server and RPC.
 
+import { type GoFrame, ownFrames, type ServerLabel } from "@raft-stress/go-output";
 import { addTo } from "@raft-stress/system/groups";
 import type { ExecutionRecord, Kind } from "../recorder/records.ts";
-import { type GoFrame, ownFrames, type ServerLabel } from "../verdict/frames.ts";
 
 export interface Rpc {
   readonly call: ExecutionRecord<"call">;

@@ -1,11 +1,9 @@
 // Finds server goroutines that have been blocked for a long time, and the goroutines they wait for.
 
+import type { Goroutine } from "@raft-stress/go-output";
+import { followWaits, type GoFrame, holderOf, ownFrames, siteOf } from "@raft-stress/go-output";
 import type { RunFailure, ShownEvent } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
-import { type GoFrame, ownFrames } from "../verdict/frames.ts";
-import type { Goroutine } from "../verdict/goroutines.ts";
-import { siteOf } from "../verdict/sites.ts";
-import { followWaits, holderOf } from "../verdict/waits.ts";
 import type { FailureCategory } from "./categories.ts";
 import type { RecordedRun } from "./recorded-run.ts";
 import { waitText } from "./waits.ts";

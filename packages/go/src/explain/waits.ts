@@ -1,10 +1,8 @@
 // Words what blocked goroutines wait for, from their stacks at the failure.
 
+import type { Goroutine } from "@raft-stress/go-output";
+import { holderOf, lineOf, ownFrames, siteOf, type WaitChain } from "@raft-stress/go-output";
 import { formatDuration, formatList, formatLowerBound } from "@raft-stress/results";
-import { lineOf, ownFrames } from "../verdict/frames.ts";
-import type { Goroutine } from "../verdict/goroutines.ts";
-import { siteOf } from "../verdict/sites.ts";
-import { holderOf, type WaitChain } from "../verdict/waits.ts";
 import type { RecordedRun } from "./recorded-run.ts";
 import { placeOf } from "./wording.ts";
 

@@ -1,10 +1,11 @@
 // Words the places and values in an explanation.
+
+import type { GoFrame } from "@raft-stress/go-output";
+import { occurrences, type WrongValue } from "@raft-stress/go-output";
 import { shownPath } from "@raft-stress/results";
 import { formatValue, shorten } from "@raft-stress/timeline";
 import type { Value } from "../recorder/records.ts";
 import { shortValue } from "../recorder/values.ts";
-import type { GoFrame } from "../verdict/frames.ts";
-import { occurrences, type WrongValue } from "../verdict/wrong-value.ts";
 
 /** Every step of every operation needs a place, and records share their frames. */
 const places = new WeakMap<object, string>();

@@ -3,6 +3,7 @@ import type { Build, Instrumentation } from "@raft-stress/engine/build/instrumen
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { ScheduleProfile } from "@raft-stress/engine/run/schedule";
 import type { Variation } from "@raft-stress/engine/run/variation";
+import type { VerdictContext } from "@raft-stress/go-output";
 import type { Language } from "@raft-stress/plans";
 import type {
   BranchTrace,
@@ -29,7 +30,6 @@ import type { FoundViolation } from "../raft/violation.ts";
 import type { EventNumbering } from "../recorder/event-numbering.ts";
 import type { RecorderFacts } from "../recorder/instrumentation.ts";
 import type { ReplicaRequest } from "../replicas/comparison.ts";
-import type { VerdictContext } from "../verdict/outcome.ts";
 
 /** What is known about a package of any kind. A kind adds its own facts, as optional fields. */
 export interface PackageFacts extends AssertionFacts, RecorderFacts, OwnRaftFacts {

@@ -4,9 +4,9 @@ import {
   type ViolationDetails,
   violatedInvariant,
 } from "@raft-stress/checks/invariants";
+import { callsIn, lineOf, ownFrames } from "@raft-stress/go-output";
 import { runFailure, type Verdict, type ViolatedInvariant, withRule } from "@raft-stress/results";
 import type { FinishedRun } from "../verdict/checker.ts";
-import { callsIn, lineOf, ownFrames } from "../verdict/frames.ts";
 
 /** A violation of an invariant of Raft. */
 export interface FoundViolation extends ViolationDetails {

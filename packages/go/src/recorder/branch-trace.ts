@@ -1,4 +1,6 @@
 // Reads the records of a run that notes only its branches; see runtime/library/runtime/branches.go.
+
+import { isDependencyFrame, isGoFrame, moduleFrames } from "@raft-stress/go-output";
 import {
   type Branch,
   type BranchTrace,
@@ -6,7 +8,6 @@ import {
   type RunFailure,
   shownPath,
 } from "@raft-stress/results";
-import { isDependencyFrame, isGoFrame, moduleFrames } from "../verdict/frames.ts";
 import { type ExecutionRecord, isPanicOfTestedCode, recordParser } from "./records.ts";
 
 /** Only stalls and slow lines have records. A late start, for example, can take this long. */

@@ -1,7 +1,8 @@
 // Turns the records of the user's code, as it ran, into the steps of a timeline.
+
+import { moduleFrames } from "@raft-stress/go-output";
 import { shownPath } from "@raft-stress/results";
 import { type CodeStep, isUnread, type Path, type SourceFunction } from "@raft-stress/timeline";
-import { moduleFrames } from "../verdict/frames.ts";
 import type { ExecutionRecord, ObjectName, StepSite } from "./records.ts";
 import { shortValue } from "./values.ts";
 

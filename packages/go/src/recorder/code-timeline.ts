@@ -1,4 +1,6 @@
 // The part of a timeline that plain tests and real servers share.
+
+import { isDependencyFrame, isGoFrame, positionOf } from "@raft-stress/go-output";
 import {
   type Actor,
   entryAt,
@@ -7,7 +9,6 @@ import {
   type Timeline,
   type TimelineEntry,
 } from "@raft-stress/timeline";
-import { isDependencyFrame, isGoFrame, positionOf } from "../verdict/frames.ts";
 import { handWrittenFrames } from "./generated-files.ts";
 import { type ObjectOwners, ObjectWrites } from "./object-writes.ts";
 import { RecordContents } from "./record-contents.ts";

@@ -1,6 +1,6 @@
 // Generated files get no hooks, and their frames are left out of a timeline's stacks.
 import { existsSync, readFileSync } from "node:fs";
-import { type GoFrame, moduleFrames } from "../verdict/frames.ts";
+import { type GoFrame, moduleFrames } from "@raft-stress/go-output";
 
 /** Follows Go's convention; see `go help generate`. */
 export function isGenerated(source: string): boolean {

@@ -1,7 +1,8 @@
 // Follows where goroutines wait.
+
+import type { GoFrame } from "@raft-stress/go-output";
 import { shownPath } from "@raft-stress/results";
 import { endless, type GoroutineWait, type Origin } from "@raft-stress/timeline";
-import type { GoFrame } from "../verdict/frames.ts";
 import type { UserFrames } from "./origins.ts";
 import type { ExecutionRecord } from "./records.ts";
 

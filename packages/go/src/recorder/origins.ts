@@ -1,8 +1,9 @@
 // Finds the server and the lines to which a timeline attributes a record.
+
+import type { GoFrame } from "@raft-stress/go-output";
+import { moduleFrames } from "@raft-stress/go-output";
 import { shownPath } from "@raft-stress/results";
 import type { Actor, Origin, TimelineBuilder } from "@raft-stress/timeline";
-import type { GoFrame } from "../verdict/frames.ts";
-import { moduleFrames } from "../verdict/frames.ts";
 import type { ExecutionRecord } from "./records.ts";
 
 /** Selects the frames that a timeline shows. */

@@ -1,13 +1,14 @@
 // Parses execution records. Each describes one statement, call or message of a run. The Go runtime
 // calls them notes: hooks/notes.go inserts the hooks, and runtime/library/runtime/notes.go writes
 // the records.
-import type { CodeStep, SourceFunction } from "@raft-stress/timeline";
+
 import {
   decodeLabel,
   type EncodedLabel,
   type GoFrame,
   type ServerLabel,
-} from "../verdict/frames.ts";
+} from "@raft-stress/go-output";
+import type { CodeStep, SourceFunction } from "@raft-stress/timeline";
 
 /**
  * A Go value. A struct is an object with its fields and the name of its `#type`. Other objects are

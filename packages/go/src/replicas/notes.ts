@@ -7,17 +7,17 @@ import {
   type Spot,
   type Writer,
 } from "@raft-stress/checks/replicas";
-import { shownPath } from "@raft-stress/results";
-import { formatValue } from "@raft-stress/timeline";
-import type { Value } from "../recorder/records.ts";
-import { wholeValue } from "../recorder/values.ts";
 import {
   decodeLabel,
   type EncodedLabel,
   functionOf,
   moduleFrames,
   type ServerLabel,
-} from "../verdict/frames.ts";
+} from "@raft-stress/go-output";
+import { shownPath } from "@raft-stress/results";
+import { formatValue } from "@raft-stress/timeline";
+import type { Value } from "../recorder/records.ts";
+import { wholeValue } from "../recorder/values.ts";
 
 type Place = number | readonly [address: number, ...[name: string, file: string, line: number][]];
 type Change = readonly [id: number, hash: number, value?: CellValue, path?: (string | [Value])[]];

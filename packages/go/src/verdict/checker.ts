@@ -1,7 +1,7 @@
 import type { RunEnd } from "@raft-stress/engine/run/runner";
+import type { VerdictContext } from "@raft-stress/go-output";
+import { withDependencyLines } from "@raft-stress/go-output";
 import type { Verdict } from "@raft-stress/results";
-import { withDependencyLines } from "./dependency-lines.ts";
-import type { VerdictContext } from "./outcome.ts";
 
 /** The input of every checker. A test kind adds what it has read from the reports. */
 export interface FinishedRun {

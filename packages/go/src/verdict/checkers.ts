@@ -1,18 +1,24 @@
 // The checkers that judge every Go test on the virtual clock.
 
 import {
+  failingCall,
+  hasFailed,
+  judgeFailure,
+  judgeGoPass,
+  judgeSignal,
+  labFatal,
+  lineOf,
+  moduleFrames,
+  raceReport,
+  timeoutPanic,
+} from "@raft-stress/go-output";
+import {
   type Verdict,
   withDescription,
   withFurtherFailures,
   withNotes,
 } from "@raft-stress/results";
 import { type Checker, type FinishedRun, judge } from "./checker.ts";
-import { failingCall } from "./failing-call.ts";
-import { hasFailed, raceReport, timeoutPanic } from "./failure.ts";
-import { lineOf, moduleFrames } from "./frames.ts";
-import { labFatal } from "./lab-fatal.ts";
-import { judgeFailure, judgeSignal } from "./outcome.ts";
-import { judgeGoPass } from "./passed.ts";
 import { withoutServerStacks } from "./processes.ts";
 import { crashVerdict } from "./server-outcome.ts";
 import { checkLimits, failureBeforeStop } from "./stopped.ts";

@@ -1,7 +1,6 @@
 // Parses the headings that the simulated runtime prints before each process's stacks; see
 // stacks_linux.go in packages/engine/runtime/library/runtime.
-import { goPanicOffset, hasFailed } from "./failure.ts";
-import { type Goroutine, parseGoroutines } from "./goroutines.ts";
+import { type Goroutine, goPanicOffset, hasFailed, parseGoroutines } from "@raft-stress/go-output";
 
 /** What a process printed when it crashed or called log.Fatal or os.Exit, or when the run ended. */
 export interface ProcessStacks {

@@ -1,6 +1,21 @@
 // Verdicts for runs in which a server, i.e. a process that the test started, is at fault.
 
 import {
+  anyCause,
+  excerptOf,
+  type GoFrame,
+  goPanic,
+  hasFailed,
+  innermost,
+  innermostText,
+  isPausedInLoop,
+  lastWords,
+  lockVerdict,
+  messageLines,
+  parseGoroutines,
+  stackSites,
+} from "@raft-stress/go-output";
+import {
   causeOf,
   idAt,
   type NewFailure,
@@ -8,14 +23,7 @@ import {
   verdict,
   withFormer,
 } from "@raft-stress/results";
-import { anyCause, lastWords } from "./any-cause.ts";
-import { goPanic, hasFailed } from "./failure.ts";
-import { type GoFrame, innermost, innermostText } from "./frames.ts";
-import { isPausedInLoop, parseGoroutines } from "./goroutines.ts";
-import { excerptOf, messageLines } from "./messages.ts";
 import { type ProcessStacks, processStacks } from "./processes.ts";
-import { stackSites } from "./sites.ts";
-import { lockVerdict } from "./waits.ts";
 
 /** A shorter wait for a lock, in virtual time, does not explain why a run is out of time. */
 const longLockWaitMs = 4000;

@@ -1,9 +1,8 @@
 // Names the lines of a stall as a report shows them.
 
 import type { Stall } from "@raft-stress/engine/run/switches";
+import { isNetwork, moduleFrames, qualifiedLineOf } from "@raft-stress/go-output";
 import { type InjectedStall, shownPath } from "@raft-stress/results";
-import { moduleFrames, qualifiedLineOf } from "./frames.ts";
-import { isNetwork } from "./sites.ts";
 
 export function injectedStall(stall: Stall): InjectedStall {
   const { atMs, delayMs, phase, file, line, stack } = stall;

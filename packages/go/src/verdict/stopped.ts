@@ -2,6 +2,28 @@
 
 import type { RunEnd, StopReason } from "@raft-stress/engine/run/runner";
 import {
+  callsIn,
+  failingCall,
+  type Goroutine,
+  goRace,
+  hasFailed,
+  innermost,
+  innermostText,
+  isDependencyFrame,
+  isGoFrame,
+  isPausedInLoop,
+  lastGoroutines,
+  lineOf,
+  locateHang,
+  locateTest,
+  moduleFrames,
+  packageOf,
+  parseGoroutines,
+  raceReport,
+  stackSites,
+  testGoroutine,
+} from "@raft-stress/go-output";
+import {
   type Identity,
   idAt,
   isViolation,
@@ -14,23 +36,8 @@ import {
   withFurtherFailures,
 } from "@raft-stress/results";
 import type { FinishedRun } from "./checker.ts";
-import { failingCall } from "./failing-call.ts";
-import { goRace, hasFailed, raceReport } from "./failure.ts";
-import {
-  callsIn,
-  innermost,
-  innermostText,
-  isDependencyFrame,
-  isGoFrame,
-  lineOf,
-  moduleFrames,
-  packageOf,
-} from "./frames.ts";
-import { type Goroutine, isPausedInLoop, parseGoroutines } from "./goroutines.ts";
 import { processStacks, withoutOwnHeading } from "./processes.ts";
 import { crashVerdict, stuckVerdict, withServerName } from "./server-outcome.ts";
-import { stackSites } from "./sites.ts";
-import { lastGoroutines, locateHang, locateTest, testGoroutine } from "./test-goroutine.ts";
 import { timeLimitCheck, timeLimitVerdict } from "./time-limit.ts";
 
 /** The reasons to stop a run that are not failures in themselves. */

@@ -1,5 +1,18 @@
 // Finds out why a test reached its limit of virtual time, from the stacks that Go prints then.
 
+import type { Goroutine } from "@raft-stress/go-output";
+import {
+  deadlockOf,
+  followLocks,
+  guessedDeadlock,
+  hangSites,
+  lastGoroutines,
+  locateHang,
+  locateTest,
+  lockDeadlock,
+  lockVerdict,
+  testGoroutine,
+} from "@raft-stress/go-output";
 import {
   type HungTest,
   idAt,
@@ -11,13 +24,8 @@ import {
 } from "@raft-stress/results";
 import { isAllBlocked } from "./blocked.ts";
 import type { FinishedRun } from "./checker.ts";
-import { guessedDeadlock } from "./deadlock.ts";
-import type { Goroutine } from "./goroutines.ts";
-import { hangSites } from "./hang.ts";
 import { withoutServerStacks } from "./processes.ts";
 import { stuckVerdict } from "./server-outcome.ts";
-import { lastGoroutines, locateHang, locateTest, testGoroutine } from "./test-goroutine.ts";
-import { deadlockOf, followLocks, lockDeadlock, lockVerdict } from "./waits.ts";
 
 /** The check of a hang that is not a deadlock. */
 export const timeLimitCheck = "timeout/virtual";

@@ -1,10 +1,10 @@
 // The verdicts of test binaries that have ended by themselves.
 import { expect, it } from "vitest";
-import { anyCause } from "../../src/verdict/any-cause.ts";
+import { anyCause } from "../../../go-output/src/any-cause.ts";
+import { goSeconds, judgeFailure } from "../../../go-output/src/outcome.ts";
+import type { SubtestSelection } from "../../../go-output/src/passed.ts";
 import { type FinishedRun, judge } from "../../src/verdict/checker.ts";
 import { checkRace, endCheckers } from "../../src/verdict/checkers.ts";
-import { goSeconds, judgeFailure } from "../../src/verdict/outcome.ts";
-import type { SubtestSelection } from "../../src/verdict/passed.ts";
 
 const context = { test: "TestA", limit: "1s", isGo: true, causeIn: anyCause };
 const ended = (run: object, output: string, more = {}) =>

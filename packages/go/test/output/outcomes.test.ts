@@ -3,15 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { invariantOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
+import { guessedDeadlock } from "../../../go-output/src/deadlock.ts";
+import { parseGoroutines } from "../../../go-output/src/goroutines.ts";
+import type { VerdictContext } from "../../../go-output/src/outcome.ts";
+import { testGoroutine } from "../../../go-output/src/test-goroutine.ts";
 import type { GoRun } from "../../src/go-run.ts";
 import { checkViolation } from "../../src/raft/violation.ts";
 import { judge } from "../../src/verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../../src/verdict/checkers.ts";
-import { guessedDeadlock } from "../../src/verdict/deadlock.ts";
-import { parseGoroutines } from "../../src/verdict/goroutines.ts";
-import type { VerdictContext } from "../../src/verdict/outcome.ts";
 import { describeStopPosition, isUnfinished } from "../../src/verdict/stopped.ts";
-import { testGoroutine } from "../../src/verdict/test-goroutine.ts";
 
 const context = { test: "TestA", limit: "1s", isGo: true, causeIn: () => undefined };
 

@@ -1,11 +1,11 @@
 import { isSameMessage, verdict } from "@raft-stress/results";
 import { expect, it } from "vitest";
 import type { RunEnd } from "../../../engine/src/run/runner.ts";
-import { anyCause } from "../../src/verdict/any-cause.ts";
+import { anyCause } from "../../../go-output/src/any-cause.ts";
+import { goRace } from "../../../go-output/src/failure.ts";
+import { labFatal } from "../../../go-output/src/lab-fatal.ts";
 import { judge } from "../../src/verdict/checker.ts";
 import { endCheckers } from "../../src/verdict/checkers.ts";
-import { goRace } from "../../src/verdict/failure.ts";
-import { labFatal } from "../../src/verdict/lab-fatal.ts";
 import {
   checkLimits,
   failureBeforeStop,

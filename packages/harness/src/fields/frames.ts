@@ -1,5 +1,5 @@
 // Records the steps of the user's TypeScript. Each of their functions creates a `Frame` and reports
-// to it; cli/src/subjects/typescript/loading/step-hooks.ts has inserted those calls.
+// to it; typescript/src/loading/step-hooks.ts has inserted those calls.
 
 import { types } from "node:util";
 import type { OpenAwait } from "@raft-stress/checks/explain";

@@ -1,6 +1,7 @@
 import { inspect } from "node:util";
 import { type ErrorDetails, InvariantViolation } from "@raft-stress/checks/invariants";
-import { normalised, withoutMiddle } from "@raft-stress/results";
+import { normalised } from "@raft-stress/results";
+import { withoutMiddle } from "@raft-stress/system/without-middle";
 import { machineName } from "@raft-stress/timeline";
 
 /**

@@ -12,9 +12,9 @@ import {
   normalised,
   outermostUserPosition,
   testMistakeCheck,
-  withoutMiddle,
   withSourcePositions,
 } from "@raft-stress/results";
+import { withoutMiddle } from "@raft-stress/system/without-middle";
 import { captureCallSites } from "../sim/call-sites.ts";
 import { ImplementationError, type RunError, TestFailure } from "../sim/errors.ts";
 

@@ -1,5 +1,5 @@
 // Builds a failure from an error message produced by the code under test.
-import { withoutMiddle } from "../text/without-middle.ts";
+import { withoutMiddle } from "@raft-stress/system/without-middle";
 import type { Description, NewFailure } from "./description.ts";
 import { type CodePosition, idAt, positionText } from "./id.ts";
 import { currentCheckouts, maskedPart, normalised, withoutData } from "./mask.ts";

@@ -1,9 +1,10 @@
 // The lines of --json, as docs/reference/json.md describes them. Programs depend on these names.
 // Each line also has the version `v`. A field that is undefined is left out.
+
+import { jsonLine } from "@raft-stress/system/plain-text";
 import type * as v from "valibot";
 import type { Outcome } from "../failure/run-failure.ts";
 import { declaredFields, type Written } from "../schema/values.ts";
-import { jsonLine } from "../text/plain-text.ts";
 import { comparison, control, failure, id, lead, proof, state } from "./failure.ts";
 
 const schemas = { failure, id, state, proof, lead, comparison, control };

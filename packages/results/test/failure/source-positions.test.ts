@@ -89,7 +89,7 @@ describe("positions in a script that was compiled from memory", () => {
       "    at Array.map (<anonymous>)",
       "    at async raft-stress:/a.ts:1:1",
       "    at EventEmitter.emit (node:events:519:28)",
-      "    at makeRaft (file:///x/packages/cli/dist/subjects/typescript/loading/load.js:1:1)",
+      "    at makeRaft (file:///x/packages/typescript/dist/loading/load.js:1:1)",
       "    at file:///x/a.js:1:1",
       "    at /x/a.js:1:1",
       "    at Object.run (/x/a b/c.js:1:1)",

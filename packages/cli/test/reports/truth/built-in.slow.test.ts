@@ -18,7 +18,7 @@ import {
 import { withOneWayMessages } from "../../../../../mutants/one-way.mjs";
 import { sample } from "../../../../../scripts/test-parameters.mjs";
 import type { IterationResult } from "../../../../results/src/run/simulated-run.ts";
-import { newDirectory } from "../../support/project.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 import { untrueStatements } from "./check.ts";
 import { raftClaims } from "./raft-claims.ts";

@@ -5,7 +5,7 @@ import { subjects } from "../../../../../mutants/reports/mutants.mjs";
 import { reportOf } from "../../../../../mutants/reports/screens.mjs";
 import { has } from "../../../../../scripts/programs.mjs";
 import { sample } from "../../../../../scripts/test-parameters.mjs";
-import { newDirectory } from "../../support/project.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { untrueIn } from "./reports.ts";
 
 /** The smallest sample has only the first. go-explanations.slow.test.ts checks a lab's reports. */

@@ -2,19 +2,20 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { anyCause, logCallsIn } from "@raft-stress/go/diagnose";
 import { runFailure } from "@raft-stress/results";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { FailureAcceptance } from "../../../src/results/accepted/acceptance.ts";
-import { withFailuresOf } from "../../../src/results/accepted/add-entries.ts";
-import { Project } from "../../../src/results/fingerprint/project.ts";
-import { causesOf, count, emptyTally, rowsOf } from "../../../src/results/tally.ts";
-import { judgeEnded } from "../../subjects/exec/judged.ts";
+import { judgeEnded } from "../../../../exec/test/judged.ts";
+import { anyCause } from "../../../../go-output/src/any-cause.ts";
+import { logCallsIn } from "../../../../go-output/src/log-calls.ts";
+import { FailureAcceptance } from "../../../../runner/src/results/accepted/acceptance.ts";
+import { withFailuresOf } from "../../../../runner/src/results/accepted/add-entries.ts";
+import { Project } from "../../../../runner/src/results/fingerprint/project.ts";
+import { causesOf, count, emptyTally, rowsOf } from "../../../../runner/src/results/tally.ts";
+import { finished, testInfo } from "../../../../runner/test/support/tests.ts";
+import { project } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
-import { finished, testInfo } from "../../support/tests.ts";
 
 const calls = {
   slow: 't.Error("slow")',

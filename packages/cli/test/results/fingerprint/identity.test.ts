@@ -1,5 +1,4 @@
 import { spawnSync } from "node:child_process";
-import { anyCause } from "@raft-stress/go/diagnose";
 import {
   differences,
   fingerprintOf,
@@ -10,7 +9,8 @@ import {
 } from "@raft-stress/results";
 import type { HistoryEntry } from "@raft-stress/results/stored";
 import { describe, expect, it } from "vitest";
-import { changesOf } from "../../../src/results/history/changes.ts";
+import { anyCause } from "../../../../go-output/src/any-cause.ts";
+import { changesOf } from "../../../../runner/src/results/history/changes.ts";
 import { storedCauses } from "./stored-causes.ts";
 
 const isMatch = (stored: object, found: Identity) => differences(stored, found).length === 0;

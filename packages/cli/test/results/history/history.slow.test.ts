@@ -3,14 +3,14 @@ import { join } from "node:path";
 import type { HistoryEntry } from "@raft-stress/results/stored";
 import { describe, expect, it } from "vitest";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
-import { changeLine, changesOf } from "../../../src/results/history/changes.ts";
-import { appendHistory, readHistory } from "../../../src/results/history/file.ts";
-import { ratesOf } from "../../../src/results/history/rates.ts";
-import { returnLine } from "../../../src/results/history/returns.ts";
+import { changeLine, changesOf } from "../../../../runner/src/results/history/changes.ts";
+import { appendHistory, readHistory } from "../../../../runner/src/results/history/file.ts";
+import { ratesOf } from "../../../../runner/src/results/history/rates.ts";
+import { returnLine } from "../../../../runner/src/results/history/returns.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { fixtures, start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { nodeScript } from "../../support/portable.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 function night(day: number, more: Partial<HistoryEntry> = {}): HistoryEntry {

@@ -11,11 +11,11 @@ import { join } from "node:path";
 import { execaSync } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { binomialTail } from "../../../src/results/significance.ts";
-import { bisectRule, runsAtGood } from "../../../src/sessions/bisect/bisect-rule.ts";
+import { binomialTail } from "../../../../runner/src/results/significance.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
+import { bisectRule, runsAtGood } from "../../../src/bisect/bisect-rule.ts";
 import { fixtures, start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 
 describe("the runs of a step", () => {
   it.each([20, 200, 20_000])("allow for a rare failure that GOOD has not shown in %i", (total) => {

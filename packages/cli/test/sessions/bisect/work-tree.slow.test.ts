@@ -12,10 +12,10 @@ import { dirname, join } from "node:path";
 import { execaSync } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { defaultOptions } from "../../../src/options/scopes.ts";
-import { Repository } from "../../../src/sessions/bisect/repository.ts";
-import { WorkTree } from "../../../src/sessions/bisect/work-tree.ts";
-import { newDirectory } from "../../support/project.ts";
+import { defaultOptions } from "../../../../options/src/scopes.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
+import { Repository } from "../../../src/bisect/repository.ts";
+import { WorkTree } from "../../../src/bisect/work-tree.ts";
 
 const author = ["-c", "user.name=A", "-c", "user.email=a@example.org"];
 const git = (cwd: string, ...words: string[]) => execaSync("git", [...author, ...words], { cwd });

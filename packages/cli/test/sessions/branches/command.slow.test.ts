@@ -4,9 +4,9 @@ import type { RunComparison } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
+import { project } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
 import { summaryOf } from "../../support/json-lines.ts";
-import { project } from "../../support/project.ts";
 
 async function explain(cwd: string, ...args: string[]) {
   const files = ["-o", "logs", "--json", "json", "--summary", "summary.md"];

@@ -8,8 +8,9 @@ import { Redis } from "ioredis";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { waitLimitMs as timeoutMs } from "../../../../../scripts/time-limits.mjs";
-import { Scratch } from "../../../src/running/run-directory.ts";
-import { writeFiles } from "../../../src/sessions/remote/run-files.ts";
+import { writeFiles } from "../../../../remote/src/run-files.ts";
+import { Scratch } from "../../../../runner/src/running/run-directory.ts";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
 import {
   type CommandOptions,
   fixtures,
@@ -20,7 +21,6 @@ import {
   until,
 } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory, project } from "../../support/project.ts";
 import { TestRedis } from "../../support/redis.ts";
 
 let redis: TestRedis;

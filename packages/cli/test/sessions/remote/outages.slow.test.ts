@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { Redis } from "ioredis";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { Outages } from "../../../src/sessions/remote/outages.ts";
+import { Outages } from "../../../../remote/src/outages.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { printed, start, until } from "../../support/command.ts";
-import { newDirectory } from "../../support/project.ts";
 import { TestRedis } from "../../support/redis.ts";
 
 /** `seconds` has a `w` for each second with a worker. */

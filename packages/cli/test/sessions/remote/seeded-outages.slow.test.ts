@@ -7,8 +7,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
+import { project } from "../../../../system/test/support/project.ts";
 import { printed, runLines, start, until } from "../../support/command.ts";
-import { project } from "../../support/project.ts";
 import { FaultyProxy } from "../../support/proxy.ts";
 import { TestRedis } from "../../support/redis.ts";
 

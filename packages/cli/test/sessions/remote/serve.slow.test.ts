@@ -14,9 +14,9 @@ import { Redis } from "ioredis";
 import { afterEach, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { environment, fixtures, logsIn, printed, runLines, start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 import { TestRedis } from "../../support/redis.ts";
 import { countsRefusals } from "../../support/small-rafts.ts";
 

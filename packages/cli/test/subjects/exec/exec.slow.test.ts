@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import {
   countRuns,
   overload,
@@ -14,7 +15,6 @@ import {
 } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { exitWith, nodeScript } from "../../support/portable.ts";
-import { newDirectory } from "../../support/project.ts";
 
 /** Returns a command that runs a script with `sh`. The script must not contain a single quote. */
 const sh = (script: string) => `sh -c '${script}'`;

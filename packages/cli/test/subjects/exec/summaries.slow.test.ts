@@ -4,16 +4,16 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { Project } from "../../../src/results/fingerprint/project.ts";
-import { skippedTests } from "../../../src/results/qualifications/tests.ts";
-import { count, emptyTally } from "../../../src/results/tally.ts";
-import { withRunners } from "../../../src/subjects/exec/invocation.ts";
-import { passLine, startLine } from "../../../src/subjects/exec/runners/go-wrapper.ts";
-import { pytest } from "../../../src/subjects/exec/runners/pytest.ts";
+import { withRunners } from "../../../../exec/src/invocation.ts";
+import { passLine, startLine } from "../../../../exec/src/runners/go-wrapper.ts";
+import { pytest } from "../../../../exec/src/runners/pytest.ts";
+import { judgeEnded } from "../../../../exec/test/judged.ts";
+import { Project } from "../../../../runner/src/results/fingerprint/project.ts";
+import { skippedTests } from "../../../../runner/src/results/qualifications/tests.ts";
+import { count, emptyTally } from "../../../../runner/src/results/tally.ts";
+import { finished, testInfo } from "../../../../runner/test/support/tests.ts";
+import { project } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
-import { finished, testInfo } from "../../support/tests.ts";
-import { judgeEnded } from "./judged.ts";
 
 interface Recording {
   readonly expected: string;

@@ -2,10 +2,10 @@ import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { followAnchors, lineNamer } from "../../../src/subjects/go/anchors.ts";
+import { followAnchors, lineNamer } from "../../../../go/src/subject/anchors.ts";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
 import { start } from "../../support/command.ts";
 import { slashed } from "../../support/portable.ts";
-import { newDirectory, project } from "../../support/project.ts";
 
 it.each([
   ["count() read() unlock() write() unlock()", "has moved to line 4"],

@@ -1,10 +1,10 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { expect, it } from "vitest";
-import { shellWord } from "../../../src/options/shell.ts";
-import { containerCommand } from "../../../src/subjects/go/container.ts";
+import { containerCommand } from "../../../../go/src/subject/container.ts";
+import { shellWord } from "../../../../system/src/shell.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { start } from "../../support/command.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const dockerfile = readFileSync(fileOf("packages/cli/templates/container/Dockerfile"), "utf8");

@@ -7,10 +7,10 @@ import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { printed, type RunLine, runLines, start, until } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { labWithPlanFaults } from "../../support/plan-faults.ts";
-import { newDirectory } from "../../support/project.ts";
 
 const outcomes = fileURLToPath(new URL("../../../../go/test/fixtures/outcomes", import.meta.url));
 

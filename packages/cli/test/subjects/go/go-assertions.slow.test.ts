@@ -6,9 +6,9 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines, sample } from "../../../../../scripts/test-parameters.mjs";
 import { sdkPackage } from "../../../../go/src/assertions/sdk.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
 import { change } from "../../support/plan-faults.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const fixture = fileOf("packages/go/test/fixtures/assertions");

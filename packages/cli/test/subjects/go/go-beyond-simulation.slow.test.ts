@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
 import { logsIn, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory, project } from "../../support/project.ts";
 
 const tests = `package limits
 

@@ -14,8 +14,8 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
 import { printed, start } from "../../support/command.ts";
-import { newDirectory, project } from "../../support/project.ts";
 
 const source = 'package p\n\nimport "testing"\n\nfunc TestPasses(t *testing.T) {}\n';
 const newModule = (text = source) =>

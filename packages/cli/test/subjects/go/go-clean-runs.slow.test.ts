@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
+import { project } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 /** These lines depend on what is in the cache, and on the speed of the machine. */

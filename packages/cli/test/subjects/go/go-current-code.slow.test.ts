@@ -4,8 +4,8 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory, project } from "../../support/project.ts";
 
 const goMod = (name: string, version = "1.22") => `module ${name}\ngo ${version}\n`;
 const run = (cwd: string, ...args: string[]) =>

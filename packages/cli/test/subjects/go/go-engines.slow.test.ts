@@ -9,10 +9,10 @@ import { has } from "../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { runLimitMs } from "../../../../engine/src/run/runner.ts";
 import { describeStopPosition } from "../../../../go/src/verdict/stopped.ts";
-import { testKinds } from "../../../src/subjects/go-kinds/test-kinds.ts";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
+import { testKinds } from "../../../src/go-workers/test-kinds.ts";
 import { logsIn, runLines, until } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory, project } from "../../support/project.ts";
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const outcomes = path("../../../../go/test/fixtures/outcomes");

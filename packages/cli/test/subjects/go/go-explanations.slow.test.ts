@@ -12,12 +12,12 @@ import { has } from "../../../../../scripts/programs.mjs";
 import { sample } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { flat, type PublicFailure } from "../../../../results/test/flat-failure.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { reportsIn } from "../../reports/truth/recording.ts";
 import { untrueIn } from "../../reports/truth/reports.ts";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { openedPackage } from "../../support/opened-package.ts";
-import { newDirectory } from "../../support/project.ts";
 
 /** Returns what a block shows of a failure. A seed always gives the same servers and numbers. */
 function textOf({ cause, explanation, story, place }: PublicFailure): string {

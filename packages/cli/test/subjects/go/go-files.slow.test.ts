@@ -5,6 +5,7 @@ import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines, scaled } from "../../../../../scripts/test-parameters.mjs";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
 import {
   bin,
   environment,
@@ -13,7 +14,6 @@ import {
   until,
 } from "../../support/command.ts";
 import { asOrdinaryUser } from "../../support/ordinary-user.ts";
-import { newDirectory, project } from "../../support/project.ts";
 
 const through = asOrdinaryUser();
 const start: typeof startAsAnyone = (args, options) => startAsAnyone(args, { ...options, through });

@@ -5,8 +5,8 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 
 const fixture = fileURLToPath(new URL("../../../../go/test/fixtures/reports", import.meta.url));
 const logOf = (stdout: string) => /^ {2}log: +(.*)/m.exec(stdout)![1]!;

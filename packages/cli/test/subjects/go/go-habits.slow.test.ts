@@ -14,11 +14,11 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { anyCause } from "../../../../go/src/verdict/any-cause.ts";
-import { withProgress } from "../../../src/subjects/go/go-package.ts";
+import { withProgress } from "../../../../go/src/subject/go-package.ts";
+import { anyCause } from "../../../../go-output/src/any-cause.ts";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
 import { bin, type CommandOptions, environment, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory, project } from "../../support/project.ts";
 import { standalone } from "../../support/standalone.ts";
 
 const habits = standalone("packages/go/test/fixtures/habits");

@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { reportsIn } from "../../reports/truth/recording.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 
 describe.runIf(has("linux", "go"))("a lab that hangs", () => {
   it.each(engines)("is explained where the hang began, on %s", async (engine) => {

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
 import { labWithOwnTests } from "../../support/plan-own-tests.ts";
-import { newDirectory } from "../../support/project.ts";
 
 describe.runIf(has("go"))("a lab", () => {
   let lab = "";

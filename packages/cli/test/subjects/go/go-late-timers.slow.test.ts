@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines, scaled } from "../../../../../scripts/test-parameters.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 import { standalone } from "../../support/standalone.ts";
 
 const cwd = standalone("packages/go/test/fixtures/late-timers");

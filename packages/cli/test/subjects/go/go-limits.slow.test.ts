@@ -7,10 +7,10 @@ import { execa } from "execa";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { BaseRunner } from "../../../../engine/src/run/base-runner.ts";
-import { testKinds } from "../../../src/subjects/go-kinds/test-kinds.ts";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
+import { testKinds } from "../../../src/go-workers/test-kinds.ts";
 import { bin, environment, logsIn, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory, project } from "../../support/project.ts";
 
 const source = `package limits
 

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { unusualServer } from "../../../../go/test/support/server-mutants.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 
 describe.runIf(has("linux", "go"))("a server that takes a snapshot after 1,000 entries", () => {
   async function run(FAULT: string, ...args: string[]) {

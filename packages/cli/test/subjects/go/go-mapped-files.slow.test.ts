@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { project } from "../../../../system/test/support/project.ts";
 import { start } from "../../support/command.ts";
-import { project } from "../../support/project.ts";
 
 const source = `package m
 

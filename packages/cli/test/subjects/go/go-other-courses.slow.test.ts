@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { project } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
 
 const read = (name: string) =>
   readFileSync(new URL(`../../../../../examples/go-lab/${name}`, import.meta.url), "utf8");

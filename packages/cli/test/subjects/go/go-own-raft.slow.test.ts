@@ -20,10 +20,10 @@ import {
   unusualServer,
 } from "../../../../go/test/support/server-mutants.ts";
 import { hideState, storeLogInBolt } from "../../../../go/test/support/stored-server.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
 import { openedPackage } from "../../support/opened-package.ts";
 import { change } from "../../support/plan-faults.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 import { smallServer } from "../../support/small-server.ts";
 

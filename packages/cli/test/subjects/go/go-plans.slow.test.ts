@@ -6,11 +6,11 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { sample } from "../../../../../scripts/test-parameters.mjs";
 import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { openedPackage } from "../../support/opened-package.ts";
 import { change, labWithPlanFaults, planFaults } from "../../support/plan-faults.ts";
-import { newDirectory } from "../../support/project.ts";
 
 const example = fileURLToPath(new URL("../../../../../examples/go-lab", import.meta.url));
 const run = (args: readonly string[], env = {}, cwd = newDirectory()) =>

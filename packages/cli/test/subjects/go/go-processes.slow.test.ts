@@ -15,10 +15,10 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { runLines, start, until } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { openedPackage } from "../../support/opened-package.ts";
-import { newDirectory } from "../../support/project.ts";
 
 const fixture = fileURLToPath(new URL("../../../../go/test/fixtures/processes", import.meta.url));
 

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { runLines, start } from "../../support/command.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const repeats = scaled(2);

@@ -5,9 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { compileTests, GoRunner } from "@raft-stress/go";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { testKinds } from "../../../src/subjects/go-kinds/test-kinds.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
+import { testKinds } from "../../../src/go-workers/test-kinds.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 
 const directory = join(import.meta.dirname, "../../fixtures/go-reports");
 const tags = "simulated";

@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
+import { project } from "../../../../system/test/support/project.ts";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
 
 const acceptedAsDeadlock = {
   module: "example.org/m",

@@ -3,9 +3,9 @@
 import { basename, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory, project } from "../../support/project.ts";
 import { standalone } from "../../support/standalone.ts";
 
 const module = standalone("packages/cli/test/fixtures/go-select");

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { exampleWithFaults } from "../../support/hashicorp-servers.ts";
 import { execute } from "../../support/in-process.ts";
 import { type OpenedPackage, openedPackage } from "../../support/opened-package.ts";
 import { change } from "../../support/plan-faults.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 /** Runs one plan. Returns the text without its line breaks, and the JSON of the run and summary. */

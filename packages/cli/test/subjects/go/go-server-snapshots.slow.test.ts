@@ -1,10 +1,10 @@
 // Forces snapshots in an application of hashicorp/raft that would never take one in a test.
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { serverWithStateMachine } from "../../support/hashicorp-servers.ts";
 import { execute } from "../../support/in-process.ts";
 import { openedPackage } from "../../support/opened-package.ts";
-import { newDirectory } from "../../support/project.ts";
 
 /** Only F has the last write when L is killed, so it is the one to lead and to answer reads. */
 const install =

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { faultyServer } from "../../../../go/test/support/server-mutants.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
 import { openedPackage } from "../../support/opened-package.ts";
-import { newDirectory } from "../../support/project.ts";
 
 describe.runIf(has("linux", "go"))("a server without optional methods for its values", () => {
   const server = openedPackage(faultyServer);

@@ -8,10 +8,10 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { sample } from "../../../../../scripts/test-parameters.mjs";
 import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { openedPackage } from "../../support/opened-package.ts";
-import { newDirectory } from "../../support/project.ts";
 import {
   optionalMethods,
   serverWithFewMethods,

@@ -4,9 +4,9 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { logsIn } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 
 async function run(command: string, BUG = "") {
   const [out, options] = [newDirectory(), { cwd: faultyLab(), env: { BUG } }];

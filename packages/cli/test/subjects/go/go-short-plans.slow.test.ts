@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { openedPackage } from "../../support/opened-package.ts";
 import { labWithPlanFaults } from "../../support/plan-faults.ts";
 import { labWithOwnTests } from "../../support/plan-own-tests.ts";
 import { verbsNotExecuted } from "../../support/plan-steps.ts";
-import { newDirectory } from "../../support/project.ts";
 
 /** A new verb needs a step here. */
 const everyStep = [

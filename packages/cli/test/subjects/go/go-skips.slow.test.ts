@@ -1,9 +1,9 @@
 // Tests that a Go test passes only if it has run, whatever it prints.
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { project } from "../../../../system/test/support/project.ts";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
 
 describe.runIf(has("go")).each(["virtual", "real"])("on the %s clock", (clock) => {
   const cwd = project({

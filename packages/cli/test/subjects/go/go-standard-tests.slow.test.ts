@@ -5,8 +5,8 @@ import { expect, it } from "vitest";
 import { isolation } from "../../../../../scripts/features.mjs";
 import { find, has } from "../../../../../scripts/programs.mjs";
 import { engines, sample } from "../../../../../scripts/test-parameters.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { bin, environment, type RunLine, runLines } from "../../support/command.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 type Run = RunLine & { readonly lostChecks?: readonly string[] };

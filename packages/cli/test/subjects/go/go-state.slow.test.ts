@@ -10,8 +10,8 @@ import {
   replaceIn,
   sharedFixture,
 } from "../../../../go/test/support/go-directories.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const fixture = fileOf("packages/go/test/fixtures/node-state");

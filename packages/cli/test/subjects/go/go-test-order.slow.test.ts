@@ -5,9 +5,9 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { engines, scaled } from "../../../../../scripts/test-parameters.mjs";
 import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const fixture = fileOf("packages/go/test/fixtures/test-order");

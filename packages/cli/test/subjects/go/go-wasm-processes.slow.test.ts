@@ -5,9 +5,9 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { asOnMac, runLines, start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const fixture = fileOf("packages/go/test/fixtures/portable");

@@ -6,11 +6,11 @@ import { chromium } from "playwright-core";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { has, pathOf } from "../../../../../scripts/programs.mjs";
 import { waitLimitMs } from "../../../../../scripts/time-limits.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { exampleWithFaults } from "../../support/hashicorp-servers.ts";
 import { execute } from "../../support/in-process.ts";
 import { openedPackage } from "../../support/opened-package.ts";
 import { verbsNotExecuted } from "../../support/plan-steps.ts";
-import { newDirectory } from "../../support/project.ts";
 
 const example = () => ["--go", exampleWithFaults()];
 

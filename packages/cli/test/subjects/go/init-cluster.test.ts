@@ -2,9 +2,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { readAccepted } from "../../../src/results/accepted/file.ts";
+import { readAccepted } from "../../../../runner/src/results/accepted/file.ts";
+import { project } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
-import { project } from "../../support/project.ts";
 
 const program = "package main\n\nfunc main() {}\n";
 

@@ -7,9 +7,9 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../scripts/test-parameters.mjs";
+import { newDirectory, project } from "../../../../system/test/support/project.ts";
 import { bin, environment, runLines, signalAfterRun, start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory, project } from "../../support/project.ts";
 import { standalone } from "../../support/standalone.ts";
 
 const hasGo = has("go");

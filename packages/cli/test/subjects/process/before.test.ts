@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { start } from "../../support/command.ts";
-import { newDirectory } from "../../support/project.ts";
 
 it.runIf(has("coreutils"))("--before waits for neither input nor a background job", async () => {
   const cwd = newDirectory();

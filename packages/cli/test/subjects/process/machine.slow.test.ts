@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import {
   bin,
   environment,
@@ -15,7 +16,6 @@ import {
   until,
   waitForRun,
 } from "../../support/command.ts";
-import { newDirectory } from "../../support/project.ts";
 
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
 

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { runLines, start, until, waitForRun } from "../../support/command.ts";
-import { newDirectory } from "../../support/project.ts";
 
 function directoryWith(script: string): string {
   const cwd = newDirectory();

@@ -2,7 +2,7 @@ import { execa } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 
-const source = new URL("../../../src/subjects/process/shell.ts", import.meta.url).pathname;
+const source = new URL("../../../../processes/src/shell.ts", import.meta.url).pathname;
 const isRunner = (text: string) => text.startsWith("sh ");
 const runner = "sh -c 'seq 99999; exit 3'";
 

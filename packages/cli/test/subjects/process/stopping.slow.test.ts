@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import {
   environment,
   printed,
@@ -14,7 +15,6 @@ import {
   until,
   waitForRun,
 } from "../../support/command.ts";
-import { newDirectory } from "../../support/project.ts";
 
 /** Returns a number of seconds that no other test sleeps, to find the processes of a test. */
 const oddSeconds = (tag: number) => `${4000 + tag}.${process.pid}`;

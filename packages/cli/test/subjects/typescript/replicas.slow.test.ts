@@ -1,7 +1,7 @@
 // The comparison of a TypeScript service's replicas, through the command.
 import { describe, expect, it } from "vitest";
+import { newDirectory } from "../../../../system/test/support/project.ts";
 import { execute } from "../../support/in-process.ts";
-import { newDirectory } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const service = fileOf("packages/cli/test/fixtures/diverging-kv.mjs");

@@ -1,6 +1,5 @@
 // Words the findings of the rules. A sentence says only what the records in its finding show.
 
-import { functionOf, lineOf } from "@raft-stress/go/diagnose";
 import {
   blockedText,
   frameOf,
@@ -11,6 +10,7 @@ import {
   wrongValueText,
 } from "@raft-stress/go/explain";
 import type { ExecutionRecord } from "@raft-stress/go/recorder";
+import { functionOf, lineOf } from "@raft-stress/go-output";
 import { formatDuration, formatList } from "@raft-stress/results";
 import type { Finding } from "../rules/finding.ts";
 import { applyText, targetOf } from "./steps.ts";

@@ -1,7 +1,5 @@
 // Describes records as the steps of an explanation. A step has one clause and a source position.
 
-import type { GoFrame } from "@raft-stress/go/diagnose";
-import { siteOf } from "@raft-stress/go/diagnose";
 import type { RecordedRun } from "@raft-stress/go/explain";
 import {
   frameOf,
@@ -16,6 +14,8 @@ import {
 } from "@raft-stress/go/explain";
 import type { ExecutionRecord, Value } from "@raft-stress/go/recorder";
 import { writeOf } from "@raft-stress/go/recorder";
+import type { GoFrame } from "@raft-stress/go-output";
+import { siteOf } from "@raft-stress/go-output";
 import type { ShownEvent } from "@raft-stress/results";
 import {
   contentOf,

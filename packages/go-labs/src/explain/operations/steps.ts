@@ -1,7 +1,5 @@
 // Converts between a lab's records and the steps of its operations.
 
-import type { ServerLabel } from "@raft-stress/go/diagnose";
-import { packageOf } from "@raft-stress/go/diagnose";
 import {
   countBefore,
   frameOf,
@@ -11,6 +9,8 @@ import {
   type RecordedRun,
 } from "@raft-stress/go/explain";
 import type { ExecutionRecord } from "@raft-stress/go/recorder";
+import type { ServerLabel } from "@raft-stress/go-output";
+import { packageOf } from "@raft-stress/go-output";
 import type { Replica, ServerStep, Step } from "@raft-stress/timeline";
 import { stepOf } from "../describe/steps.ts";
 

@@ -1,7 +1,6 @@
 // For each category of failure, chooses the records that explain it.
 
 import type { ToldStory } from "@raft-stress/checks/operations";
-import { occurrences, ownFrames, type WrongValue } from "@raft-stress/go/diagnose";
 import {
   type FailureCategory,
   isInGroup,
@@ -9,6 +8,7 @@ import {
   stuckGoroutines,
 } from "@raft-stress/go/explain";
 import { type ExecutionRecord, isPanicOfTestedCode } from "@raft-stress/go/recorder";
+import { occurrences, ownFrames, type WrongValue } from "@raft-stress/go-output";
 import { symptomOf } from "@raft-stress/results";
 import { appliesOf } from "@raft-stress/timeline";
 import { triggerText } from "../describe/steps.ts";

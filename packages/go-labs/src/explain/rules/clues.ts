@@ -1,7 +1,7 @@
 import type { ToldStory } from "@raft-stress/checks/operations";
-import type { Goroutine } from "@raft-stress/go/diagnose";
 import type { StackEvidence } from "@raft-stress/go/explain";
 import type { ExecutionRecord, Value } from "@raft-stress/go/recorder";
+import type { Goroutine } from "@raft-stress/go-output";
 import type { ShownEvent } from "@raft-stress/results";
 import type { RaftLayout, TraceEntry } from "@raft-stress/timeline";
 import type { Endpoints } from "../../endpoints.ts";

@@ -1,8 +1,8 @@
 // What a rule can report besides steps. A rule writes no text: describe/findings.ts words these,
 // and a finding that states a count or an absence must hold its `Tally`.
 import type { explainViolation } from "@raft-stress/checks/linearizability";
-import type { Goroutine, WaitChain, WrongValue } from "@raft-stress/go/diagnose";
 import type { ExecutionRecord } from "@raft-stress/go/recorder";
+import type { Goroutine, WaitChain, WrongValue } from "@raft-stress/go-output";
 import type { Absence, Tally } from "../run/tally.ts";
 import type { Lowering } from "../run/writes.ts";
 

@@ -1,5 +1,5 @@
-import { holderOf, ownFrames } from "@raft-stress/go/diagnose";
 import { activityOf } from "@raft-stress/go/explain";
+import { holderOf, ownFrames } from "@raft-stress/go-output";
 import type { RunEvidence } from "./clues.ts";
 import type { Finding } from "./finding.ts";
 

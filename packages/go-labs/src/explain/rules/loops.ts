@@ -1,8 +1,8 @@
 // Finds the conditions that keep a loop going round while the test waits for it.
 
-import { awaitedBy, testGoroutine } from "@raft-stress/go/diagnose";
 import { frameOf, framesOf } from "@raft-stress/go/explain";
 import type { ExecutionRecord } from "@raft-stress/go/recorder";
+import { awaitedBy, testGoroutine } from "@raft-stress/go-output";
 import { groupBy } from "@raft-stress/system/groups";
 import { isEqual } from "../run/values.ts";
 import { type Clues, mergeClues, type RunEvidence, showDeciding } from "./clues.ts";

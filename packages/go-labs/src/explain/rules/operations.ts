@@ -6,9 +6,9 @@ import {
   pendingAnomaly,
   tell,
 } from "@raft-stress/checks/operations";
-import type { GoFrame } from "@raft-stress/go/diagnose";
 import { frameOf, isInRaftPackage, type RecordedRun } from "@raft-stress/go/explain";
 import type { ExecutionRecord } from "@raft-stress/go/recorder";
+import type { GoFrame } from "@raft-stress/go-output";
 import {
   type Apply,
   type Attempt,

@@ -1,8 +1,8 @@
 // Finds the records, and so the lines, of the events that the checks have chosen from the trace.
 
-import type { ServerLabel } from "@raft-stress/go/diagnose";
 import { isSameServer, outermostOf, type RecordedRun } from "@raft-stress/go/explain";
 import type { ExecutionRecord } from "@raft-stress/go/recorder";
+import type { ServerLabel } from "@raft-stress/go-output";
 import { explainingSteps, type ShownEvent, type Symptom, symptomOf } from "@raft-stress/results";
 import type { LayoutPart } from "@raft-stress/timeline";
 import { literalOf } from "../describe/steps.ts";

@@ -1,6 +1,5 @@
 // Finds where a cluster stalls, or sends too many requests.
 
-import { lineOf } from "@raft-stress/go/diagnose";
 import {
   frameOf,
   framesOf,
@@ -12,6 +11,7 @@ import {
   type Rpc,
 } from "@raft-stress/go/explain";
 import type { ExecutionRecord } from "@raft-stress/go/recorder";
+import { lineOf } from "@raft-stress/go-output";
 import { symptomOf } from "@raft-stress/results";
 import { addTo } from "@raft-stress/system/groups";
 import { absence, tally } from "../run/tally.ts";

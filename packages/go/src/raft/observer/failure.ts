@@ -1,6 +1,7 @@
 // Describes a violation in a hand-written Raft, with the lines that wrote the state.
 import assert from "node:assert/strict";
 import { type InvariantViolation, violatedInvariant } from "@raft-stress/checks/invariants";
+import { functionOf, lineOf, stackSites } from "@raft-stress/go-output";
 import {
   type Evidence,
   type Failure,
@@ -10,8 +11,6 @@ import {
   type ViolatedInvariant,
   withFindings,
 } from "@raft-stress/results";
-import { functionOf, lineOf } from "../../verdict/frames.ts";
-import { stackSites } from "../../verdict/sites.ts";
 import type { VoteReplies } from "../state-elections.ts";
 import type { StateName } from "../state-names.ts";
 import type { StateReading } from "./confirmation.ts";

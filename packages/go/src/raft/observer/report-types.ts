@@ -1,7 +1,8 @@
 // What the checks learn about the nodes of a hand-written Raft.
+
+import type { GoFrame } from "@raft-stress/go-output";
 import type { RaftView } from "@raft-stress/raft/api";
 import type { Value } from "@raft-stress/timeline";
-import type { GoFrame } from "../../verdict/frames.ts";
 import type { StateName } from "../state-names.ts";
 
 /** An element of the server's slice. A field that it lacks is 0. */

@@ -1,6 +1,6 @@
 // Collects the reports of runtime/rafts/own, and those of the driver that concern their checks.
 
-import { functionOf, type GoFrame, moduleFrames } from "../../verdict/frames.ts";
+import { functionOf, type GoFrame, moduleFrames } from "@raft-stress/go-output";
 import { ReportLimit } from "../report-limit.ts";
 import type { FieldPaths, StateReport, Write, WrittenState } from "./report-types.ts";
 import type { StoreCall } from "./stored-log.ts";

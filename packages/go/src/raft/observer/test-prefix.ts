@@ -1,6 +1,6 @@
 // Finds out for how long a test lets its nodes run as one cluster with fixed members. What a test
 // does later cannot excuse an earlier violation, so the reports up to there can still be checked.
-import { functionOf } from "../../verdict/frames.ts";
+import { functionOf } from "@raft-stress/go-output";
 import type { StateReport, Write } from "./report-types.ts";
 import { isWithin } from "./reports.ts";
 import { StateTranslation } from "./translation.ts";

@@ -1,6 +1,6 @@
 // Collects the notes of runtime/rafts/own/tests.go.
-import type { GoFrame } from "../../verdict/frames.ts";
-import { isNetwork } from "../../verdict/sites.ts";
+import type { GoFrame } from "@raft-stress/go-output";
+import { isNetwork } from "@raft-stress/go-output";
 import { type SentReport, StateReports } from "./reports.ts";
 
 /** No execution record has this byte, because JSON escapes it. */

@@ -1,11 +1,11 @@
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
-import { caseName } from "../../../../src/results/cases.ts";
-import { Project } from "../../../../src/results/fingerprint/project.ts";
+import { judgeEnded } from "../../../../../exec/test/judged.ts";
+import { caseName } from "../../../../../runner/src/results/cases.ts";
+import { Project } from "../../../../../runner/src/results/fingerprint/project.ts";
+import { project } from "../../../../../system/test/support/project.ts";
 import { execute } from "../../../support/in-process.ts";
-import { project } from "../../../support/project.ts";
-import { judgeEnded } from "../judged.ts";
 
 const cwd = project({
   "go.mod": "module m\n\ngo 1.22\n",

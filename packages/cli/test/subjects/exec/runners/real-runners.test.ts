@@ -1,9 +1,9 @@
 // The same properties hold for every runner that the manual has a recipe for.
 import { readFileSync } from "node:fs";
-import { plainText } from "@raft-stress/results";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import { describe, expect, it } from "vitest";
-import { rowsOf } from "../../../../src/results/tally.ts";
+import { rowsOf } from "../../../../../runner/src/results/tally.ts";
+import { plainText } from "../../../../../system/src/plain-text.ts";
 import { recipes } from "./recipes.mjs";
 import { recordingsOf } from "./recordings.ts";
 

@@ -8,7 +8,7 @@ import * as fs from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { withRunners } from "../../../../dist/subjects/exec/invocation.js";
+import { withRunners } from "../../../../../exec/dist/invocation.js";
 import { recipes, scenarios } from "./recipes.mjs";
 
 /** @typedef {import("./recipes.mjs").Recipe} Recipe */

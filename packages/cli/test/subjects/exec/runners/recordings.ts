@@ -4,17 +4,20 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setCheckouts } from "@raft-stress/results";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
-import { FailureAcceptance } from "../../../../src/results/accepted/acceptance.ts";
-import { withFailuresOf } from "../../../../src/results/accepted/add-entries.ts";
-import { KnownCauses } from "../../../../src/results/accepted/known-causes.ts";
-import { failingCode } from "../../../../src/results/fingerprint/anchor.ts";
-import { Project } from "../../../../src/results/fingerprint/project.ts";
-import { count, emptyTally, hasFailed, rowsOf } from "../../../../src/results/tally.ts";
-import { junitReader } from "../../../../src/subjects/exec/junit/xml.ts";
-import type { Judgement } from "../../../../src/subjects/process/target.ts";
-import { project as directoryWith, newDirectory } from "../../../support/project.ts";
-import { finished, testInfo } from "../../../support/tests.ts";
-import { judgeEnded } from "../judged.ts";
+import { junitReader } from "../../../../../exec/src/junit/xml.ts";
+import { judgeEnded } from "../../../../../exec/test/judged.ts";
+import type { Judgement } from "../../../../../processes/src/target.ts";
+import { FailureAcceptance } from "../../../../../runner/src/results/accepted/acceptance.ts";
+import { withFailuresOf } from "../../../../../runner/src/results/accepted/add-entries.ts";
+import { KnownCauses } from "../../../../../runner/src/results/accepted/known-causes.ts";
+import { failingCode } from "../../../../../runner/src/results/fingerprint/anchor.ts";
+import { Project } from "../../../../../runner/src/results/fingerprint/project.ts";
+import { count, emptyTally, hasFailed, rowsOf } from "../../../../../runner/src/results/tally.ts";
+import { finished, testInfo } from "../../../../../runner/test/support/tests.ts";
+import {
+  project as directoryWith,
+  newDirectory,
+} from "../../../../../system/test/support/project.ts";
 import { recipes } from "./recipes.mjs";
 
 interface Recording {

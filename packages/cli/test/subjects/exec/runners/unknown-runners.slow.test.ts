@@ -3,14 +3,14 @@
 
 import { causeOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
-import { failureWith } from "../../../../../results/test/flat-failure.ts";
-import { qualificationsOf } from "../../../../src/results/qualifications/list.ts";
 import {
   withContinuation,
   withWholeMessage,
-} from "../../../../src/subjects/exec/failures/unknown-format.ts";
+} from "../../../../../exec/src/failures/unknown-format.ts";
+import { failureWith } from "../../../../../results/test/flat-failure.ts";
+import { qualificationsOf } from "../../../../../runner/src/results/qualifications/list.ts";
+import { project } from "../../../../../system/test/support/project.ts";
 import { start } from "../../../support/command.ts";
-import { project } from "../../../support/project.ts";
 import { recipes } from "./recipes.mjs";
 import { recordingsOf, unknownRecordingsOf } from "./recordings.ts";
 

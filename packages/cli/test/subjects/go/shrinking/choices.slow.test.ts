@@ -6,10 +6,10 @@ import { compileTests, GoRunner, type Variation } from "@raft-stress/go";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
 import { engines, sample } from "../../../../../../scripts/test-parameters.mjs";
-import { testKinds } from "../../../../src/subjects/go-kinds/test-kinds.ts";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
+import { testKinds } from "../../../../src/go-workers/test-kinds.ts";
 import { unhurried } from "../../../support/flaky.ts";
 import { execute } from "../../../support/in-process.ts";
-import { newDirectory } from "../../../support/project.ts";
 import { standalone } from "../../../support/standalone.ts";
 
 const directory = join(standalone("packages/go/test/fixtures/proofs"), "module/choices");

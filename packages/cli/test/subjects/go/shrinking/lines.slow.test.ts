@@ -5,10 +5,10 @@ import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
 import { scaled } from "../../../../../../scripts/test-parameters.mjs";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
 import { logsIn, runLines } from "../../../support/command.ts";
 import { atWill, flaky, placeOf, runFlaky, unhurried } from "../../../support/flaky.ts";
 import { execute } from "../../../support/in-process.ts";
-import { newDirectory } from "../../../support/project.ts";
 
 const overtaken = `the goroutine at ${placeOf("counts late")} is overtaken by the others`;
 const failures = async (...args: string[]) => {

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
+import { project } from "../../../../../system/test/support/project.ts";
 import { unhurried } from "../../../support/flaky.ts";
 import { execute } from "../../../support/in-process.ts";
-import { project } from "../../../support/project.ts";
 
 const printer = `package printer
 

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
 import { sample } from "../../../../../../scripts/test-parameters.mjs";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
 import { start, until } from "../../../support/command.ts";
 import { unhurried } from "../../../support/flaky.ts";
 import { type ExecutionOptions, execute } from "../../../support/in-process.ts";
-import { newDirectory } from "../../../support/project.ts";
 import { standalone } from "../../../support/standalone.ts";
 
 const fixtures = standalone("packages/go/test/fixtures/proofs");

@@ -1,7 +1,7 @@
 // --coverage lists exactly the code of the user that no run has executed.
 import { describe, expect, it } from "vitest";
+import { project } from "../../../../../system/test/support/project.ts";
 import { execute } from "../../../support/in-process.ts";
-import { project } from "../../../support/project.ts";
 
 const raft = `import { makeRaft as builtIn } from "@raft-stress/raft";
 import type { RaftEnv } from "@raft-stress/raft/api";

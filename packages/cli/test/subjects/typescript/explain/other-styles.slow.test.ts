@@ -2,8 +2,8 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Failure } from "@raft-stress/results";
 import { expect, it } from "vitest";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
 import { bundle } from "../../../../testing/raft-thread.mjs";
-import { newDirectory } from "../../../support/project.ts";
 import { fileOf, jobsOf, runAll } from "../../../support/rafts.ts";
 
 const callbacks = "examples/callbacks/raft.cjs";

@@ -1,10 +1,10 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
 import { logsIn } from "../../../support/command.ts";
 import { execute } from "../../../support/in-process.ts";
 import { change } from "../../../support/plan-faults.ts";
-import { newDirectory } from "../../../support/project.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
 it("does not blame a correct append that waited behind another", async () => {

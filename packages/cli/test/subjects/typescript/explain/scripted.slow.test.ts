@@ -2,9 +2,9 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
 import { execute } from "../../../support/in-process.ts";
 import { change } from "../../../support/plan-faults.ts";
-import { newDirectory } from "../../../support/project.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
 /** Calls the Raft's handler from another file. */

@@ -3,8 +3,8 @@ import { basename, dirname, join } from "node:path";
 import type { Failure, ShownEvent as Step } from "@raft-stress/results";
 import { expect, it } from "vitest";
 import { flat } from "../../../../../results/test/flat-failure.ts";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
 import { bundle } from "../../../../testing/raft-thread.mjs";
-import { newDirectory } from "../../../support/project.ts";
 import { fileOf, jobsOf, runAll } from "../../../support/rafts.ts";
 import { clues, earlier, type Fault, misblamed, misplaced } from "./faults.ts";
 

@@ -10,13 +10,13 @@ import {
 import { dirname, join, relative } from "node:path";
 import { build } from "esbuild";
 import { execaNode } from "execa";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
-import { defaultOptions } from "../../../../src/options/scopes.ts";
-import { whyBuildIsOld } from "../../../../src/subjects/typescript/loading/built-files.ts";
-import { watchedFiles } from "../../../../src/subjects/typescript/loading/watched-files.ts";
+import { defaultOptions } from "../../../../../options/src/scopes.ts";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
+import { whyBuildIsOld } from "../../../../../typescript/src/loading/built-files.ts";
+import { watchedFiles } from "../../../../../typescript/src/loading/watched-files.ts";
 import { start } from "../../../support/command.ts";
-import { newDirectory } from "../../../support/project.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
 function projectWith(files: Readonly<Record<string, string>>): string {

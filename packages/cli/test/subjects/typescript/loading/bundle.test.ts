@@ -2,10 +2,10 @@ import { readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
-import { bundleRaft } from "../../../../src/subjects/typescript/loading/bundle.ts";
-import { evaluationError } from "../../../../src/subjects/typescript/loading/exported.ts";
-import { raftFile } from "../../../../src/subjects/typescript/loading/raft-file.ts";
-import { project } from "../../../support/project.ts";
+import { project } from "../../../../../system/test/support/project.ts";
+import { bundleRaft } from "../../../../../typescript/src/loading/bundle.ts";
+import { evaluationError } from "../../../../../typescript/src/loading/exported.ts";
+import { raftFile } from "../../../../../typescript/src/loading/raft-file.ts";
 
 describe("the file of --raft", () => {
   const cwd = project({

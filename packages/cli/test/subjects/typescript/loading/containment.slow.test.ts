@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { IterationResult } from "../../../../../results/src/run/simulated-run.ts";
-import { bundleRaft } from "../../../../src/subjects/typescript/loading/bundle.ts";
+import { project } from "../../../../../system/test/support/project.ts";
+import { bundleRaft } from "../../../../../typescript/src/loading/bundle.ts";
 import { logsIn, runLines, start } from "../../../support/command.ts";
 import { execute } from "../../../support/in-process.ts";
-import { project } from "../../../support/project.ts";
 import { failures, jobsOf, runAll } from "../../../support/rafts.ts";
 
 /**

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import type { Job } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
-import { bundleRaft } from "../../../../src/subjects/typescript/loading/bundle.ts";
+import { project } from "../../../../../system/test/support/project.ts";
+import { bundleRaft } from "../../../../../typescript/src/loading/bundle.ts";
 import { RaftThread } from "../../../../testing/raft-thread.mjs";
-import { project } from "../../../support/project.ts";
 import { fileOf, jobsOf, runAll } from "../../../support/rafts.ts";
 
 type Files = Readonly<Record<string, string>>;

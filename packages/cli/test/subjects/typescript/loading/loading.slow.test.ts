@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { project } from "../../../../../system/test/support/project.ts";
 import { logsIn, start } from "../../../support/command.ts";
-import { project } from "../../../support/project.ts";
 
 const passes =
   'import { makeRaft as builtIn } from "@raft-stress/raft";\nexport const makeRaft = (env) => ' +

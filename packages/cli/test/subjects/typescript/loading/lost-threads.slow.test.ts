@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
 import { fixtures, runLines, start } from "../../../support/command.ts";
 import { execute } from "../../../support/in-process.ts";
-import { newDirectory } from "../../../support/project.ts";
 
 describe("an implementation", () => {
   it("with an endless loop loses only that run, whose log has the unfinished event", async () => {

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import { expect, it } from "vitest";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
 import { execute } from "../../../support/in-process.ts";
-import { newDirectory } from "../../../support/project.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
 const buggy = ["--raft", fileOf("examples/lab-style-buggy/raft.ts")];

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { flat } from "../../../../../results/test/flat-failure.ts";
-import { project } from "../../../support/project.ts";
+import { project } from "../../../../../system/test/support/project.ts";
 import { fileOf } from "../../../support/rafts.ts";
 import { imports, runBodies, runFile } from "../../../support/user-tests.ts";
 

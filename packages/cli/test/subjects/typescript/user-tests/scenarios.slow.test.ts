@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { builtIn, memberMutants, writeRaft } from "../../../../../../mutants/index.mjs";
 import { scaled } from "../../../../../../scripts/test-parameters.mjs";
 import type { IterationResult } from "../../../../../results/src/run/simulated-run.ts";
-import { newDirectory } from "../../../support/project.ts";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
 import { failures, fileOf } from "../../../support/rafts.ts";
 import { runFile } from "../../../support/user-tests.ts";
 

@@ -3,11 +3,11 @@ import type { Profiler } from "node:inspector";
 import { join } from "node:path";
 import { registerSourceMap } from "@raft-stress/results";
 import { expect, it } from "vitest";
-import { slowestRunProfiler } from "../../../../src/subjects/typescript/slowest-runs.ts";
-import { describeHotFunctions } from "../../../../src/subjects/typescript/workers/hot-functions.ts";
+import { finished } from "../../../../../runner/test/support/tests.ts";
+import { newDirectory } from "../../../../../system/test/support/project.ts";
+import { slowestRunProfiler } from "../../../../../typescript/src/slowest-runs.ts";
+import { describeHotFunctions } from "../../../../../typescript/src/workers/hot-functions.ts";
 import { start } from "../../../support/command.ts";
-import { newDirectory } from "../../../support/project.ts";
-import { finished } from "../../../support/tests.ts";
 
 const script = "raft-stress:/profiled.ts";
 const sources = ["raft.ts", "node_modules/codec/index.js"].map((name) => join(process.cwd(), name));

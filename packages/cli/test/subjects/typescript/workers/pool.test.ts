@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 // The built module, because it starts a bundle that lies beside it.
-import { Pool } from "../../../../dist/subjects/typescript/workers/pool.js";
+import { Pool } from "../../../../../typescript/dist/workers/pool.js";
 
 it("reports a failure before it starts the next run of the batch", async () => {
   // Every run fails, because it is stopped.

@@ -1,8 +1,8 @@
 import { wholeRun } from "@raft-stress/timeline";
 import { describe, expect, it } from "vitest";
+import { lostProcess } from "../../../../../runner/src/running/lost-run.ts";
 // The built module, because it starts a bundle that lies beside it.
-import { recordInPool } from "../../../../dist/subjects/typescript/workers/record-in-pool.js";
-import { lostProcess } from "../../../../src/running/lost-run.ts";
+import { recordInPool } from "../../../../../typescript/dist/workers/record-in-pool.js";
 
 const settings = {
   clock: "virtual",
