@@ -9,6 +9,7 @@ import { configSchema } from "../../options/dist/schema.js";
 import { bundleNames, loadBundle, scriptOf } from "../../system/dist/bundles.js";
 import { describeTests } from "../../typescript/dist/describe-tests.js";
 import { startCommand } from "../dist/start.js";
+import { withDirectImports } from "./direct-imports.mjs";
 import { noticesOf } from "./notices.mjs";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
@@ -28,7 +29,7 @@ const placesOfModules = {
       if (owner === "..") return undefined;
       const place = JSON.stringify(`../../${owner}/dist/${file.join("/")}`);
       const url = `new URL(${place}, importMeta.url).href`;
-      const contents = readFileSync(path, "utf8")
+      const contents = withDirectImports(readFileSync(path, "utf8"), path)
         .replace(/(?<!")import\.meta\.url/g, url)
         .replace(/(?<!")import\.meta\b/g, "importMeta")
         // The name of the file is known only at run time.
@@ -160,7 +161,8 @@ const bundles = await Promise.all([
     build({
       ...shared,
       stdin: {
-        contents: `module.exports = require("@raft-stress/system/bundles").loadBundle("${bundle}");`,
+        contents: `const { loadBundle } = require("@raft-stress/system/bundles");
+          module.exports = loadBundle("${bundle}");`,
         resolveDir: here,
       },
       outfile: `${packages}${loader}.cjs`,

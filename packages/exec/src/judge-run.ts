@@ -32,7 +32,7 @@ import { replacing, withContinuation, withWholeMessage } from "./failures/unknow
 import type { Invocation } from "./invocation.ts";
 import type { TestCase } from "./junit/xml.ts";
 import { type Printed, readOutput, writtenReport } from "./run-report.ts";
-import type { RunnerReport } from "./runners/report.ts";
+import type { RunnerReport } from "./runner-report.ts";
 
 interface EndedRun extends Pick<ProcessExit, "exitCode" | "timedOut">, Invocation {
   /** The verdict for the process as a whole. */

@@ -5,8 +5,8 @@ import { plainText } from "@raft-stress/system/plain-text";
 import type { Invocation } from "./invocation.ts";
 import { joinedTests, junitReport } from "./junit/cases.ts";
 import type { TestCase } from "./junit/xml.ts";
+import { joinReports, type RunnerReport } from "./runner-report.ts";
 import { runners } from "./runners/all.ts";
-import { joinReports, type RunnerReport } from "./runners/report.ts";
 import { countNames, type Runner, type Summary } from "./runners/runner.ts";
 
 /** What the runners have printed in one run. */

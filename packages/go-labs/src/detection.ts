@@ -2,8 +2,6 @@
 import type { Build } from "@raft-stress/engine/build/instrumentation";
 import type { GoPackage } from "@raft-stress/engine/build/packages";
 
-export { planTestsIn } from "./plans/tests.ts";
-
 /** Finds labrpc, also under another name, as in CMU's 15-440. */
 export function networkIn(packages: readonly GoPackage[]): GoPackage | undefined {
   const marks = [/^func \(\w+ \*\w+\) MakeEnd\(/m, /^func \(\w+ \*\w+\) Call\(/m];

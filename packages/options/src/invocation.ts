@@ -1,7 +1,6 @@
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Job } from "@raft-stress/results";
 import type { CommandLine, RepeatCommand } from "@raft-stress/runner";
 import { commitCopy } from "@raft-stress/system/commit-copy";
 import { packageRoot } from "@raft-stress/system/installation";
@@ -149,10 +148,6 @@ export function replayCommandFor(
           `--seed ${shellWord(seed)} -n ${runs}${end}${formatOptions({ timeout })}`,
         );
 }
-
-/** A shrunk run of TypeScript has another plan than its seed generates. */
-export const withPlanOf = ({ plan }: Job, command: string): string =>
-  command + formatOptions({ plan });
 
 export function replayOfLog(log: string): string {
   return commandForLog("replay", log);

@@ -13,7 +13,7 @@ import {
   pickOptions,
   settingsOf,
 } from "@raft-stress/options";
-import type { Backend, SessionRequest, Sources, TestSubject, Traits } from "@raft-stress/runner";
+import type { Backend, SessionRequest, TestSubject, Traits } from "@raft-stress/runner";
 import type { TestInfo } from "@raft-stress/runner/jobs";
 import { differingKeys, fileList } from "@raft-stress/runner/results";
 import { UserError } from "@raft-stress/system/exit-codes";

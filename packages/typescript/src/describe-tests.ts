@@ -1,6 +1,5 @@
 import type { KvTest, LabTest, UserTest } from "@raft-stress/harness";
 import { type TestInfo, userSuite } from "@raft-stress/runner/jobs";
-import type { Engine } from "./workers/engine.ts";
 
 /**
  * Returns the Raft lab's tests in course order, then the additional fault tests, the tests for the
@@ -11,7 +10,10 @@ export function describeTests({
   beyondTests,
   paperTests,
   kvTests,
-}: Pick<Engine, "labTests" | "beyondTests" | "paperTests" | "kvTests">): readonly TestInfo[] {
+}: Pick<
+  typeof import("@raft-stress/harness"),
+  "labTests" | "beyondTests" | "paperTests" | "kvTests"
+>): readonly TestInfo[] {
   return [
     ...labTests.map((test) => describe("raft", test)),
     ...beyondTests.map((test) => describeFaultTest("beyond", test)),

@@ -23,8 +23,8 @@ import {
   writeRecord,
 } from "../../../runner/src/results/runs-record.ts";
 import { count, emptyTally, mergeTallies, type Tally } from "../../../runner/src/results/tally.ts";
-import { warningLines } from "../../../runner/src/results/warnings.ts";
 import { exitStatus, unmetRequirements } from "../../../runner/src/running/conclusion.ts";
+import { warningLines } from "../../../runner/src/running/warnings.ts";
 import { ending, finished, someTests } from "../../../runner/test/support/tests.ts";
 import { newDirectory, project } from "../../../system/test/support/project.ts";
 import { ResultReader } from "../../src/api/results.ts";

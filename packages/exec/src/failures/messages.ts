@@ -1,7 +1,7 @@
 // Extracts the messages and stack traces from a runner's output for one failed test.
 import { fileURLToPath } from "node:url";
 import { sourceLocationsIn } from "@raft-stress/results";
-import { sections } from "../runners/report.ts";
+import { sections } from "../runner-report.ts";
 
 export interface SourceLocation {
   readonly file: string;

@@ -1,6 +1,6 @@
 import { idAt, positionText, type RunFailure, withFormer } from "@raft-stress/results";
 import type { Project } from "@raft-stress/runner/results";
-import { sections } from "../runners/report.ts";
+import { sections } from "../runner-report.ts";
 import { siteOf } from "./failures.ts";
 
 /**

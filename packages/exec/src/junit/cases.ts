@@ -13,7 +13,7 @@ import {
   withoutMessage,
 } from "../failures/failures.ts";
 import { isGenericSummary } from "../failures/messages.ts";
-import type { RunnerReport } from "../runners/report.ts";
+import type { RunnerReport } from "../runner-report.ts";
 import { childrenOf, failuresOf, type TestCase } from "./xml.ts";
 
 /** The result of one element. With `isPhase`, all elements of its name are one test. */

@@ -8,7 +8,7 @@ import {
 } from "@raft-stress/results";
 import type { CaseResult, Project } from "@raft-stress/runner/results";
 import { failuresIn, joinFailures } from "../failures/failures.ts";
-import { joinReports, type RunnerReport, sections } from "./report.ts";
+import { joinReports, type RunnerReport, sections } from "../runner-report.ts";
 import type { Runner } from "./runner.ts";
 import { before, eachMatch, sessions } from "./sessions.ts";
 

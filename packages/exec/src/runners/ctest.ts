@@ -1,7 +1,7 @@
 import { failuresOfProcess, joinFailures } from "../failures/failures.ts";
 import { amendTests } from "../junit/cases.ts";
 import { childrenOf } from "../junit/xml.ts";
-import { sections } from "./report.ts";
+import { sections } from "../runner-report.ts";
 import type { Runner } from "./runner.ts";
 import { after, before, matchCount, sessions } from "./sessions.ts";
 

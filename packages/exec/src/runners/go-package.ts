@@ -3,7 +3,7 @@ import { unspecificCause } from "@raft-stress/results";
 import type { CaseResult, Project } from "@raft-stress/runner/results";
 import { unclassified } from "../failures/failures.ts";
 import { goTestFailure } from "../failures/go-output.ts";
-import { type RunnerReport, sections } from "./report.ts";
+import { type RunnerReport, sections } from "../runner-report.ts";
 
 interface GoPackage {
   readonly text: string;

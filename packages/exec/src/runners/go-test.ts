@@ -3,9 +3,9 @@ import { randomUUID } from "node:crypto";
 import { attempt } from "@raft-stress/system/attempt";
 import { groupBy } from "@raft-stress/system/groups";
 import { execa } from "execa";
+import { joinReports } from "../runner-report.ts";
 import { testsOfPackage } from "./go-package.ts";
 import { splitAtWrapper } from "./go-wrapper.ts";
-import { joinReports } from "./report.ts";
 import type { Runner, Summary } from "./runner.ts";
 import { matchCount } from "./sessions.ts";
 

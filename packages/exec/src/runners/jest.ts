@@ -2,7 +2,7 @@ import { runFailure, unspecificCause } from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
 import { failuresIn, joinFailures, narrowFailures } from "../failures/failures.ts";
 import { amendTests } from "../junit/cases.ts";
-import { sections } from "./report.ts";
+import { sections } from "../runner-report.ts";
 import type { Runner } from "./runner.ts";
 import { after, before, eachMatch, sessions } from "./sessions.ts";
 

@@ -5,7 +5,7 @@ import {
   narrowFailures,
 } from "../failures/failures.ts";
 import { amendTests } from "../junit/cases.ts";
-import { sections } from "./report.ts";
+import { sections } from "../runner-report.ts";
 import type { Runner } from "./runner.ts";
 import { after, before, matchCount, sessions } from "./sessions.ts";
 

@@ -2,7 +2,7 @@ import { causeOf, foundBy, type RunFailure, runFailure } from "@raft-stress/resu
 import type { CaseResult, Project } from "@raft-stress/runner/results";
 import { failuresIn, joinFailures, withoutMessage } from "../failures/failures.ts";
 import { amendTests } from "../junit/cases.ts";
-import { joinReports, type RunnerReport, sections } from "./report.ts";
+import { joinReports, type RunnerReport, sections } from "../runner-report.ts";
 import type { Runner } from "./runner.ts";
 import { after, before, sessions } from "./sessions.ts";
 

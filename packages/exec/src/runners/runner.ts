@@ -1,6 +1,6 @@
 import type { Project } from "@raft-stress/runner/results";
 import type { JunitReport } from "../junit/cases.ts";
-import type { RunnerReport } from "./report.ts";
+import type { RunnerReport } from "../runner-report.ts";
 
 export type Variables = Readonly<Record<string, string>>;
 

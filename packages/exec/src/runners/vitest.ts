@@ -4,7 +4,7 @@ import type { CaseResult } from "@raft-stress/runner/results";
 import { directoriesUpToRoot, type Project } from "@raft-stress/runner/results";
 import { readLines } from "@raft-stress/system/files";
 import { failuresIn, joinFailures, withoutMessage } from "../failures/failures.ts";
-import { joinReports, type RunnerReport, sections } from "./report.ts";
+import { joinReports, type RunnerReport, sections } from "../runner-report.ts";
 import type { Runner } from "./runner.ts";
 import { before, sessions } from "./sessions.ts";
 

@@ -5,7 +5,7 @@ import { basename, dirname, extname, isAbsolute, join, relative, sep } from "nod
 import { moduleFile } from "@raft-stress/engine/arguments";
 import { type GoSettings, go, goSettings } from "@raft-stress/engine/build/go-tool";
 import { localModules } from "@raft-stress/engine/files/project";
-import type { SessionRequest, Sources, TestSubject } from "@raft-stress/runner";
+import type { SessionRequest, TestSubject } from "@raft-stress/runner";
 import type { Hashes } from "@raft-stress/runner/results";
 import {
   contentOf,

@@ -1,4 +1,4 @@
-// Parses the output of a Go test to find how it ended, and why. `--exec` uses this too.
+// Judges a simulated run. packages/go-output reads what it has printed.
 
 export { type Checker, type FinishedRun, judge } from "./checker.ts";
 export { checkRace, endCheckers, stopCheckers } from "./checkers.ts";

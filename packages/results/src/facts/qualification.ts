@@ -3,7 +3,7 @@
  * JSON format.
  *
  * A qualification says that this command checked less than one on such a subject normally does.
- * What raft-stress can never check on the subject is a remark instead (reports/remarks.ts).
+ * What raft-stress can never check on the subject is a remark instead (outputs/remarks.ts).
  *
  * --strict counts a kind unless the user chose it, or it is left to chance and cost no check. It
  * counts one with `afterMerge` only when all shards are known, because a run of another shard may

@@ -124,6 +124,7 @@ export {
 export { fileBeside, readSearchFile, type SearchFile, writeSearchFile } from "./search-file.ts";
 export { binomialTail, type Counts, pValueOfDifference, pValueOfRise } from "./significance.ts";
 export { withSource } from "./source-line.ts";
+export type { Sources } from "./sources.ts";
 export {
   changedSince,
   contentOf,
@@ -178,5 +179,4 @@ export {
 } from "./tested-files.ts";
 export type { UnreachedCode } from "./unreached-code.ts";
 export { changedVariables, runnerVariables, variablesIn } from "./variables.ts";
-export { warningLines } from "./warnings.ts";
 export { withoutSecrets } from "./without-secrets.ts";

@@ -75,7 +75,7 @@ export interface LogHeader {
 }
 
 /** The settings that select code, under the names with which results store them. */
-export interface StoredCode {
+interface StoredCode {
   readonly raft?: string | undefined;
   readonly kv?: string | undefined;
   readonly tests?: readonly string[] | undefined;

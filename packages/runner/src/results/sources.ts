@@ -7,7 +7,6 @@ import { withoutRepository } from "@raft-stress/system/git";
 import { hexHash } from "@raft-stress/system/hash";
 import { withSlashes } from "@raft-stress/system/paths";
 import { execa } from "execa";
-import type { Sources } from "../running/subject.ts";
 import { differingKeys, type Hashes } from "./tested-files.ts";
 
 export function shortHash(content: string | Buffer): string {
@@ -85,4 +84,16 @@ export function isCode(path: string): boolean {
 
 export function hasCodeName(path: string): boolean {
   return codeExtensions.test(path) || buildFiles.test(basename(path));
+}
+
+export interface Sources {
+  /** File hashes, keyed by path relative to the checkout. */
+  readonly files: Hashes;
+  /**
+   * The files that Git tracks (with --go, only those in the module); undefined outside a
+   * repository.
+   */
+  readonly tracked?: Hashes | undefined;
+  /** Short hashes of the variables that the sources mention; empty for those that are not set. */
+  readonly variables: Hashes;
 }

@@ -71,7 +71,6 @@ export type {
   LogPaths,
   LongestDelay,
   Recorder,
-  Sources,
   SteppedRun,
   Subject,
   Suggestion,

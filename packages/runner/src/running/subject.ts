@@ -168,18 +168,6 @@ export interface Checkout {
   readonly hasLocations?: boolean;
 }
 
-export interface Sources {
-  /** File hashes, keyed by path relative to the checkout. */
-  readonly files: Hashes;
-  /**
-   * The files that Git tracks (with --go, only those in the module); undefined outside a
-   * repository.
-   */
-  readonly tracked?: Hashes | undefined;
-  /** Short hashes of the variables that the sources mention; empty for those that are not set. */
-  readonly variables: Hashes;
-}
-
 /** Values that must be equal on both machines, keyed by what they describe, such as `--tags`. */
 export type Traits = Readonly<Record<string, string | undefined>>;
 

@@ -22,7 +22,7 @@ export function isSharedDirectory(directory: string): boolean {
  * end below the first in which another user could have put a file, because a configuration may
  * contain commands.
  */
-export function configDirectories(directory: string): readonly string[] {
+function configDirectories(directory: string): readonly string[] {
   const all = withParents(directory);
   const checkout = checkoutOf(directory);
   if (checkout !== undefined) return all.slice(0, all.indexOf(checkout) + 1);

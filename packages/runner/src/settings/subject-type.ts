@@ -12,7 +12,7 @@ export interface SubjectType {
   readonly usesProcesses: boolean;
   /** Whether no sources tell which files and variables a run depends on. */
   readonly readsAnyFile?: boolean;
-  /** Whether runs and experiments may take minutes, so that users need to hear of their progress. */
+  /** Whether runs and experiments may take minutes, so that their progress must be shown. */
   readonly hasLongRuns?: boolean;
   /** What `race` turns on. Absent if the tested command decides that. */
   readonly race?: "adversarial" | "detector";
@@ -23,7 +23,7 @@ export interface SubjectType {
     workerNeeds(settings: Pick<Settings, "race">): WorkerNeeds;
   };
   codeOf(settings: Partial<Settings>): CodePaths;
-  /** Returns the root of the project around an absolute path, if a file of its language marks it. */
+  /** Returns the root of the project around an absolute path, if its language marks that. */
   rootOf?(path: string): string | undefined;
   /** Names the code in a list of several, if the name of its suite does not fit there. */
   describeCode?(settings: Partial<Settings>, directory: string): string;

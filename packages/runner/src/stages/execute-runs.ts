@@ -8,7 +8,6 @@ import { longRunLimit } from "../results/long-runs.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import { isTrialRun } from "../results/run-result.ts";
 import { count } from "../results/tally.ts";
-import { warningLines, withRunInWarnings } from "../results/warnings.ts";
 import type { Command } from "../running/command.ts";
 import type { CurrentRun } from "../running/executor.ts";
 import { describeLoss } from "../running/lost-run.ts";
@@ -20,6 +19,7 @@ import {
   watchSlowRuns,
   watchUnusualRuns,
 } from "../running/slow-runs.ts";
+import { warningLines, withRunInWarnings } from "../running/warnings.ts";
 import type { FailedCode } from "./control/failed-code.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { addReadFiles } from "./tested-code/read-files.ts";

@@ -62,7 +62,7 @@ func raftStressIsDeadlocked(hold *raftStressHold) bool {
 }
 
 // raftStressNeverContinues follows a goroutine to those that it waits for, by the rule of
-// `neverContinues` in src/verdict/waits.ts.
+// `neverContinues` in go-output/src/waits.ts.
 func raftStressNeverContinues(goid uint64) bool {
 	// A chain of this length is a cycle.
 	const maxLinks = 100

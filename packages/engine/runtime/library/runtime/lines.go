@@ -6,7 +6,7 @@ package runtime
 
 import "unsafe"
 
-// raftStressPhase says when a goroutine is late at a line; see src/run/slow-lines.ts.
+// raftStressPhase says when a goroutine is late at a line; see variation/slow-lines.ts.
 type raftStressPhase uint8
 
 const (

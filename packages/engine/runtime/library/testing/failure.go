@@ -41,7 +41,7 @@ func raftStressFail(c *common) {
 
 // raftStressShowCall prints the call with which the user's code fails a test, because Go prints
 // failures like any other message. It reports false if Go itself fails the test, as after a panic.
-// src/verdict/failing-call.ts reads this. Nothing is allocated that depends on a path.
+// go-output/src/failing-call.ts reads this. Nothing is allocated that depends on a path.
 //
 //go:norace
 func raftStressShowCall(c *common) bool {

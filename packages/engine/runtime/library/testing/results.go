@@ -1,5 +1,5 @@
 // Lists which tests have passed and which have skipped themselves, as Go does only with -test.v.
-// src/verdict/passed.ts reads this.
+// go-output/src/passed.ts reads this.
 
 package testing
 

@@ -1,9 +1,9 @@
 import type { Qualification } from "@raft-stress/results/facts";
 import { distinct, needsReplay } from "@raft-stress/results/facts";
-import type { Backend } from "../running/suite.ts";
-import { qualificationsOf } from "./qualifications/list.ts";
-import type { RunResult } from "./run-result.ts";
-import type { Tally } from "./tally.ts";
+import { qualificationsOf } from "../results/qualifications/list.ts";
+import type { RunResult } from "../results/run-result.ts";
+import type { Tally } from "../results/tally.ts";
+import type { Backend } from "./suite.ts";
 
 /** Returns the qualifications and omissions that the terminal shows on stderr at one point. */
 export function warningLines(
