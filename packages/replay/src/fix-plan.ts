@@ -35,7 +35,7 @@ import type { ChosenOptions } from "@raft-stress/runner/settings";
 import { filesChangedSince } from "@raft-stress/runner/stages";
 import { ownVersion } from "@raft-stress/system/installation";
 import { changedEnvironment } from "./comparison.ts";
-import { companyOf } from "./fix-company.ts";
+import { companyOf } from "./fix-other-tests.ts";
 import { forcingOptions, logRequest } from "./log-request.ts";
 import { type StoredResults, type StoredRun, storedRun } from "./stored-results.ts";
 

@@ -14,7 +14,7 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { programCommand } from "../../../options/src/invocation.ts";
-import { hideDirectory } from "../../../runner/src/results/local-notes.ts";
+import { hideDirectory } from "../../../runner/src/results/remembered-paths.ts";
 import { relocated } from "../../../runner/src/results/relocate.ts";
 import { shellWord } from "../../../system/src/shell.ts";
 import { newDirectory, project } from "../../../system/test/support/project.ts";

@@ -3,7 +3,7 @@ export { sdkModule } from "../assertions/sdk.ts";
 export { withPlan } from "../plan-failure.ts";
 export { PlanCollector, type PlanReport, type PlanRun } from "../plan-reports.ts";
 export { type ComparedRun, compareNoted } from "../replicas/comparison.ts";
-export { ReplicaNotes } from "../replicas/notes.ts";
+export { ReplicaNotes } from "../replicas/readings.ts";
 export { plainProfile } from "./plain.ts";
 export { checkCountsWith, ObservedState } from "./state.ts";
 export type { KindFindings, PackageFacts, ReadRequest, TestKind } from "./test-kind.ts";

@@ -12,7 +12,7 @@ import {
   withContext,
   withFindings,
 } from "@raft-stress/results";
-import type { ReplicaNotes } from "./notes.ts";
+import type { ReplicaNotes } from "./readings.ts";
 
 export interface ReplicaRequest {
   /** Whether to read after each write, instead of taking samples. */

@@ -59,7 +59,7 @@ export {
   lastFailingResults,
   noteResults,
   revealDirectory,
-} from "./local-notes.ts";
+} from "./remembered-paths.ts";
 export { hasChanges, type LoggedCommit } from "./log-commits.ts";
 export { endOfLog } from "./log-end.ts";
 export {

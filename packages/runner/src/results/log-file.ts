@@ -13,7 +13,7 @@ import { shellWord } from "@raft-stress/system/shell";
 import { readText } from "@raft-stress/system/text-file";
 import type { Settings } from "../settings/settings.ts";
 import type { SubjectType } from "../settings/subject-type.ts";
-import { hideDirectory } from "./local-notes.ts";
+import { hideDirectory } from "./remembered-paths.ts";
 import { commitForLog, type LoggedCommit } from "./log-commits.ts";
 import type { RunResult } from "./run-result.ts";
 

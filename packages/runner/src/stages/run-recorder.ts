@@ -5,7 +5,7 @@ import { ownVersion } from "@raft-stress/system/installation";
 import { markUnwritten } from "@raft-stress/system/unwritten-files";
 import type { RunsBefore } from "../jobs/order.ts";
 import { DiskReserve, isDiskFull } from "../results/disk-reserve.ts";
-import { noteResults } from "../results/local-notes.ts";
+import { noteResults } from "../results/remembered-paths.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import {
   recordFileName,
