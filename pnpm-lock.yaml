@@ -109,9 +109,6 @@ importers:
 
   packages/cli:
     devDependencies:
-      '@raft-stress/checks':
-        specifier: 2.1.0
-        version: link:../checks
       '@raft-stress/debugging':
         specifier: 2.1.0
         version: link:../debugging

@@ -11,11 +11,11 @@ import {
 import { categorize } from "@raft-stress/go/explain";
 import {
   checkCountsWith,
-  compareNoted,
+  compareReadings,
   ObservedState,
   type PlanRun,
   type ReadRequest,
-  ReplicaNotes,
+  ReplicaReadings,
   withPlan,
 } from "@raft-stress/go/kind";
 import {
@@ -34,7 +34,7 @@ import {
   withDescription,
   withNotes,
 } from "@raft-stress/results";
-import { operationsInNotes } from "./explain/operations/feed.ts";
+import { operationsInRecords } from "./explain/operations/feed.ts";
 import type { LabFindings } from "./findings.ts";
 import { gapsInHooks } from "./gaps.ts";
 import type { LabFacts } from "./instrumentation.ts";
@@ -115,7 +115,7 @@ export function labReader(request: ReadRequest, known: LabFacts): RunReader<LabF
     isEnabled: plan === undefined,
     mayRefuseSnapshots: hooks.includes("refuse"),
   };
-  const machines = new ReplicaNotes((channel) => reports.groups.byAddress.get(channel)?.group);
+  const machines = new ReplicaReadings((channel) => reports.groups.byAddress.get(channel)?.group);
   const { scope } = request;
   const timeline = scope && !scope.operations ? new LabTimeline(reports.groups, scope) : undefined;
   return {
@@ -162,7 +162,7 @@ export function labReader(request: ReadRequest, known: LabFacts): RunReader<LabF
         ? withRoles(findings.verdict, state.reports.states)
         : findings.verdict;
       nameReplicas(machines, groups.length > 1);
-      const { verdict, replicas } = compareNoted(ofRaft, machines, request.replicas);
+      const { verdict, replicas } = compareReadings(ofRaft, machines, request.replicas);
       const hasTimeline = reports.events > 0 && run.stopped === undefined;
       const found: RunFailure | undefined = isHang(verdict.failure)
         ? { ...verdict.failure, hang: progress.hangOf(verdict.failure, run.virtualMs ?? 0) }
@@ -179,7 +179,7 @@ export function labReader(request: ReadRequest, known: LabFacts): RunReader<LabF
       const collected = records.result(violation);
       const endpoints = isRecorded ? reports.groups.endpoints : undefined;
       const service = scope?.operations
-        ? operationsInNotes(collected.notes, endpoints!)
+        ? operationsInRecords(collected.recordBytes, endpoints!)
         : undefined;
       const operations = service && { entries: [], stacks: [], hasGroups: false, service };
       return {

@@ -81,14 +81,14 @@ export class RecordCollector {
     this.#isTruncated = true;
   }
 
-  result(violation?: FoundViolation): { readonly notes?: Uint8Array } {
+  result(violation?: FoundViolation): { readonly recordBytes?: Uint8Array } {
     if (violation?.symptom?.kind === "eventStorm" && this.#length > 3 * stormBytes)
       this.#dropStorm();
     if (this.#length === 0 || this.#early.length > 2 * this.#maxBytes) return {};
     const early = this.#early && `${this.#early}0 0 ["gap",0,0,null,[],${this.#isTruncated}]\n`;
     // Shared memory passes from thread to thread without a copy.
-    const notes = Buffer.from(new SharedArrayBuffer(Buffer.byteLength(early) + this.#length));
-    this.#bytes.copy(notes, notes.write(early), 0, this.#length);
-    return { notes };
+    const recordBytes = Buffer.from(new SharedArrayBuffer(Buffer.byteLength(early) + this.#length));
+    this.#bytes.copy(recordBytes, recordBytes.write(early), 0, this.#length);
+    return { recordBytes };
   }
 }

@@ -10,7 +10,7 @@ it("drops the early details of a long run, but no place and nothing about Raft",
   add("set", "7", '"set","raft","rf.n",1');
   add("set", "7", '"set","local","m[]",1');
   for (let i = 0; i < 100; i++) add("false", "7", `"later",${i}`);
-  const records = parseRecords(collector.result().notes!);
+  const records = parseRecords(collector.result().recordBytes!);
   expect(records.slice(0, 3).map(({ kind }) => kind)).toEqual(["test", "set", "gap"]);
   expect(records.length).toBeLessThan(25);
   expect(records.at(-1)).toMatchObject({
@@ -29,7 +29,7 @@ it("keeps the assignments of a service and the end of a run that hangs", () => {
     add("call", `${i},"KV.Get",null`);
     if (i === 250) add("set", '"set","object","kv.n",1');
   }
-  const records = parseRecords(collector.result().notes!);
+  const records = parseRecords(collector.result().recordBytes!);
   expect(records.filter(({ kind }) => kind !== "call")).toMatchObject([
     { kind: "set" },
     { kind: "gap", isTruncated: true },

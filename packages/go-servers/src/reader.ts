@@ -15,7 +15,7 @@ import {
   PlanCollector,
   type PlanRun,
   type ReadRequest,
-  ReplicaNotes,
+  ReplicaReadings,
   withAssertions,
   withPlan,
 } from "@raft-stress/go/kind";
@@ -146,7 +146,7 @@ export function serversReader(
       : new LibraryRunChecks(reports, skippedInvariants);
   const isUpgrade = plan?.includes("oldVersion") === true;
   const timeline = scope && request.numbering && new ServerTimeline(scope, request.numbering);
-  const machines = new ReplicaNotes(() => "the cluster");
+  const machines = new ReplicaReadings(() => "the cluster");
   const prints = new OwnPrints();
   const reported: Required<Moment>[] = [];
   const recordingOf = (sequence: EventSequence, failure: RunFailure | undefined) => {

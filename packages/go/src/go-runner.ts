@@ -102,7 +102,7 @@ export class GoRunner {
 
   canNoteBranches(test: string): boolean {
     const hasRecords = this.#options.tests.goMinorVersion >= minRecordedGo;
-    return hasRecords && this.kindOf(test).notesBranches === true;
+    return hasRecords && this.kindOf(test).tracesBranches === true;
   }
 
   /** Returns the plan of a seed, or undefined for a test without plans. */
@@ -298,7 +298,7 @@ export class GoRunner {
       sharingTests: sharingTests(test, variation),
       isRecorded: !!(job.isRecorded || job.isTraced),
       scope: job.scope,
-      notesBranches: job.notesBranches,
+      tracesBranches: job.tracesBranches,
       numbering: job.numbering,
       codeHooks: variation.codeHooks,
       listsCalls: job.listsCalls,

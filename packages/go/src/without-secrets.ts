@@ -10,7 +10,7 @@ export function withoutSecrets(run: GoRun, job: GoJob, directory: string): GoRun
   });
   if (secrets.isEmpty) return run;
   hideInFiles(secrets, job.outputFile);
-  const { output, notes, written, ...rest } = run;
+  const { output, recordBytes, written, ...rest } = run;
   // These have only our own words and the names of variables and files.
   const { schedule, readVariables, variableHashes, reachedBlocks, ...data } = rest;
   const files = [...(written ?? [])].map(
@@ -20,7 +20,7 @@ export function withoutSecrets(run: GoRun, job: GoJob, directory: string): GoRun
     ...run,
     ...secrets.hideIn(data),
     output: hideInBytes(secrets, output),
-    ...(notes && { notes: hideInBytes(secrets, notes, true) }),
+    ...(recordBytes && { recordBytes: hideInBytes(secrets, recordBytes, true) }),
     ...(written && { written: new Map(files) }),
   };
 }

@@ -15,6 +15,7 @@ import {
 } from "@raft-stress/options";
 import type { Backend, SessionRequest, TestSubject, Traits } from "@raft-stress/runner";
 import type { TestInfo } from "@raft-stress/runner/jobs";
+import type { Sources } from "@raft-stress/runner/results";
 import { differingKeys, fileList } from "@raft-stress/runner/results";
 import { UserError } from "@raft-stress/system/exit-codes";
 import { shellWord } from "@raft-stress/system/shell";

@@ -198,7 +198,7 @@ export class FixEvidence {
       const skips = results.tally.facts.of("skippedSubtest");
       if (!skips.some(({ test }) => test === before.test.name)) return skip("skipped a subtest");
     }
-    const absent = result.skippedCompany?.find((test) => this.#hasPrecededFailure(test));
+    const absent = result.skippedOtherTests?.find((test) => this.#hasPrecededFailure(test));
     if (absent !== undefined) return skip(`skipped ${absent}, which ran before the failure`);
     const unseen = ending === undefined ? unseenPass(result, this.demand) : undefined;
     if (unseen !== undefined) return { type: "suspect", what: unseen };

@@ -2,14 +2,14 @@
 
 import type { Subject } from "@raft-stress/runner";
 import type { FailedTest, LogHeader } from "@raft-stress/runner/results";
-import { hasCompany } from "@raft-stress/runner/results";
+import { hasOtherTests } from "@raft-stress/runner/results";
 import type { StoredResults } from "./stored-results.ts";
 
 /**
  * The check selects only the failed test, so the others that can run before or beside it must be
  * named. It needs all of those, because a second test may interfere in the same way.
  */
-export function companyOf(
+export function otherTestsOf(
   results: StoredResults,
   failed: FailedTest,
   header: LogHeader,
@@ -17,7 +17,7 @@ export function companyOf(
 ): readonly string[] | undefined {
   const { shuffle, testOrder } = results.record.options ?? {};
   const { shortest } = failed.found;
-  if (testOrder !== undefined || !(shuffle || hasCompany(shortest))) return undefined;
+  if (testOrder !== undefined || !(shuffle || hasOtherTests(shortest))) return undefined;
   const { prefix = "" } = failed.tally.test;
   const tests = results.tally.tests
     .filter(({ test }) => (test.prefix ?? "") === prefix)

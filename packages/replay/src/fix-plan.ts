@@ -35,7 +35,7 @@ import type { ChosenOptions } from "@raft-stress/runner/settings";
 import { filesChangedSince } from "@raft-stress/runner/stages";
 import { ownVersion } from "@raft-stress/system/installation";
 import { changedEnvironment } from "./comparison.ts";
-import { companyOf } from "./fix-other-tests.ts";
+import { otherTestsOf } from "./fix-other-tests.ts";
 import { forcingOptions, logRequest } from "./log-request.ts";
 import { type StoredResults, type StoredRun, storedRun } from "./stored-results.ts";
 
@@ -112,7 +112,7 @@ interface Series
   extends Pick<Demand, "kind" | "longestDelay" | "newRuns" | "hasFailed" | "samples" | "options"> {
   readonly seeds: readonly string[];
   /** See `SessionRequest`. */
-  readonly company?: readonly string[] | undefined;
+  readonly otherTests?: readonly string[] | undefined;
 }
 
 /** The most runs that try the executions of a slow line with the longest delay. */
@@ -218,11 +218,14 @@ async function seriesFor(
   const varied = variation
     ? optionNames.filter((name) => name in { ...variationOf({}), ...variation })
     : [];
-  const company = companyOf(results, failed, header, await subjectFor(header.options));
+  const otherTests = otherTestsOf(results, failed, header, await subjectFor(header.options));
   const options = {
     ...header.options,
     ...pickOptions({ ...defaultOptions, ...record.options }, varied),
-    ...(company && { shuffle: record.options?.shuffle ?? false, repeat: variation?.repeat ?? 1 }),
+    ...(otherTests && {
+      shuffle: record.options?.shuffle ?? false,
+      repeat: variation?.repeat ?? 1,
+    }),
     // Where the simulation has no race detector, only a few of its runs are repeated with one.
     ...(failure?.kind === "race" && shortest.external && { clock: "real" as const }),
   };
@@ -237,7 +240,7 @@ async function seriesFor(
   const original: Series = {
     kind: "ordinary",
     options,
-    company,
+    otherTests,
     seeds: failedSeeds,
     newRuns: Math.min(runsForPartialFix, Math.max(options.plan ? runsOfPlan : minRuns, least)),
     hasFailed: true,
@@ -300,7 +303,13 @@ function addToRows(
   // The runs of a row are numbered from that of its first log.
   const iteration = commandUses?.(series.options, "iteration") ? header.iteration : 0;
   const settings = settingsOf(request.options);
-  const key = JSON.stringify([header.test, request.directory, settings, iteration, series.company]);
+  const key = JSON.stringify([
+    header.test,
+    request.directory,
+    settings,
+    iteration,
+    series.otherTests,
+  ]);
   const [now, then] = [request.options, series.options].map(({ maxStall }) =>
     Number.parseInt(maxStall ?? optionTable.maxStall.defaultText!, 10),
   );
@@ -317,7 +326,7 @@ function addToRows(
     prefix,
     request: {
       ...request,
-      company: series.company,
+      otherTests: series.otherTests,
       namesTests: before.unnamedRuns > 0 || before.cases.size === 0,
     },
     overrides: [

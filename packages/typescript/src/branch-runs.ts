@@ -9,7 +9,7 @@ export function scriptBranchRuns(executor: RunExecutor, isExplained: boolean): B
     async run({ job }, signal) {
       if (signal.aborted) return undefined;
       let traced: TracedRun | undefined;
-      const batch = { jobs: [job], notesBranches: true };
+      const batch = { jobs: [job], tracesBranches: true };
       const end = await untilCancelled(executor, signal).run(batch, (results) => {
         for (const [, result] of results) traced = { result, trace: result.branches! };
       });

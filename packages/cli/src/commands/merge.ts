@@ -15,7 +15,13 @@ import {
 } from "@raft-stress/report/outputs";
 import type { Facts } from "@raft-stress/results/facts";
 import type { ShardedCommand } from "@raft-stress/results/stored";
-import { exitStatus, goalOf, isIncomplete, unmetRequirements } from "@raft-stress/runner";
+import {
+  exitStatus,
+  goalOf,
+  isIncomplete,
+  unmetRequirements,
+  warningLines,
+} from "@raft-stress/runner";
 import { FailureAcceptance } from "@raft-stress/runner/accepted";
 import {
   hasEverFailed,
@@ -38,7 +44,6 @@ import {
   replaySeed,
   replayTest,
   runsNeeded,
-  warningLines,
 } from "@raft-stress/runner/results";
 import type { ChosenOptions } from "@raft-stress/runner/settings";
 import { formatShard, rangesOf } from "@raft-stress/runner/settings";

@@ -37,8 +37,8 @@ export function closedRun(schedule: GoSchedule): EngineRun {
   return { stopped: "closed", schedule, output: Buffer.alloc(0), cpuMs: 0 };
 }
 
-function notesLevelOf({ notesBranches, hasTimeline, isRecorded }: EngineJob): number {
-  if (notesBranches) return 3;
+function notesLevelOf({ tracesBranches, hasTimeline, isRecorded }: EngineJob): number {
+  if (tracesBranches) return 3;
   if (hasTimeline) return 2;
   return isRecorded ? 1 : 0;
 }

@@ -51,7 +51,7 @@ export interface EngineJob {
   /** With `isRecorded`, whether the records include the fields and the output of servers. */
   readonly hasTimeline?: boolean;
   /** With code hooks, whether to record the first time that each branch is taken, and no more. */
-  readonly notesBranches?: boolean;
+  readonly tracesBranches?: boolean;
   /** Overrides the runner's `timeoutMs`. */
   readonly timeoutMs?: number;
   readonly variation?: Variation;

@@ -44,7 +44,7 @@ import { erasedSnapshot, hasNothingToApply } from "./rules/snapshots.ts";
 export function explainFailure(
   verdict: TimedVerdict,
   run: Pick<RunEnd, "stacks" | "virtualMs" | "startMs"> &
-    Pick<LabFindings, "notes" | "entries" | "unreadable" | "layout" | "endpoints">,
+    Pick<LabFindings, "recordBytes" | "entries" | "unreadable" | "layout" | "endpoints">,
   output: string,
 ): TimedVerdict {
   const result = explainMessages(verdict, run.entries ?? [], !run.unreadable?.length);
@@ -54,7 +54,7 @@ export function explainFailure(
   const labels = processes.flat().flatMap(({ server }) => (server ? [server] : []));
   // A run continues briefly after a violation, so ignore the later records.
   const last = invariantOf(failure)?.evidence.at(-1)?.event;
-  const all = parseRecords(run.notes).filter(({ event }) => !last || event < last);
+  const all = parseRecords(run.recordBytes).filter(({ event }) => !last || event < last);
   const crash = crashIn(output, failure.kind === "panic");
   const crashed =
     crash && all.findLast((it) => it.process === crash[0] && it.goroutine === crash[1].id)?.server;

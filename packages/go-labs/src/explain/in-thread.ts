@@ -18,8 +18,8 @@ export async function explainInThread(
   signal: AbortSignal,
   ...task: Parameters<typeof explainFailure>
 ) {
-  const [, { notes = [], entries = [] }] = task;
-  if (notes.length < maxInlineBytes && entries.length < maxInlineEntries)
+  const [, { recordBytes = [], entries = [] }] = task;
+  if (recordBytes.length < maxInlineBytes && entries.length < maxInlineEntries)
     return explainFailure(...task);
   thread ??= new Piscina({ filename, resourceLimits, ...onDemand });
   return (await thread.run(task, { signal })) as ReturnType<typeof explainFailure>;

@@ -6,7 +6,7 @@ import { explainInThread } from "../../src/explain/in-thread.ts";
 const reason = "one(1) failed to reach agreement";
 const failure = { kind: "failed", cause: reason, reason } as const;
 const verdict = { outcome: "fail", seconds: 9, failure: failureWith(failure) } as const;
-const run = { notes: Buffer.from('1 1 ["wait",0,1,null,[]]\n'.repeat(130_000)) };
+const run = { recordBytes: Buffer.from('1 1 ["wait",0,1,null,[]]\n'.repeat(130_000)) };
 
 it("hears a signal while it explains a long run, and can explain another one then", async () => {
   const cancel = new AbortController();

@@ -60,7 +60,7 @@ interface More
 
 export function explainedFailure(reason: string, text: string, more: More = {}): RunFailure {
   const failure = failureWith({ kind: "failed", cause: reason, reason, ...more.failure });
-  const run = { ...more, ...(text && { notes: Buffer.from(recordsOf(text)) }) };
+  const run = { ...more, ...(text && { recordBytes: Buffer.from(recordsOf(text)) }) };
   const verdict = { outcome: "fail", seconds: 99, failure } as const;
   return explainFailure(verdict, run, more.output ?? "").failure!;
 }

@@ -50,10 +50,10 @@ export const scheduleHooks: Instrument = ({ packages }) => {
 };
 
 function plainReader(request: ReadRequest, known: PackageFacts): RunReader<KindFindings> {
-  const { context, scope, notesBranches, sharingTests } = request;
+  const { context, scope, tracesBranches, sharingTests } = request;
   const state = new ObservedState(request, known);
   const timeline = scope && new PlainTimeline(scope, known.nodeLayout);
-  const branches = notesBranches ? new BranchRecords() : undefined;
+  const branches = tracesBranches ? new BranchRecords() : undefined;
   return {
     take: () => false,
     note(part, virtualMs, event = 0) {
@@ -91,7 +91,7 @@ export const plainKind: TestKind = {
   addedTests: () => [],
   instrument: (_, inner) => inner,
   recordedBinaries: () => "all",
-  notesBranches: true,
+  tracesBranches: true,
   outgrowsSimulation: true,
   owns: () => true,
   planOf: () => undefined,

@@ -65,8 +65,8 @@ export interface TestKind<Known = PackageFacts> {
   recordedBinaries(directory: string): RecordedBinaries;
   /** Whether a timeline needs the `numbering` of an earlier execution. */
   readonly numbersEventsLater?: boolean;
-  /** Whether its reader supports `ReadRequest.notesBranches`. */
-  readonly notesBranches?: boolean;
+  /** Whether its reader supports `ReadRequest.tracesBranches`. */
+  readonly tracesBranches?: boolean;
   /** Whether a test that outgrows the simulation runs in real time instead of failing. */
   readonly outgrowsSimulation?: boolean;
   /** Whether a test of the compiled package is of this kind. */
@@ -115,7 +115,7 @@ export interface ReadRequest {
   readonly scope?: Scope | undefined;
   readonly numbering?: EventNumbering | undefined;
   /** See `EngineJob`. */
-  readonly notesBranches?: boolean | undefined;
+  readonly tracesBranches?: boolean | undefined;
   /** See `Variation`. */
   readonly codeHooks?: boolean | undefined;
   /** Whether to return the calls between a lab's servers. */
@@ -153,12 +153,12 @@ export interface KindFindings {
   readonly entries?: readonly TraceEntry[];
   /** Only if the job has a scope. */
   readonly timeline?: Timeline | undefined;
-  /** Only if the job has `notesBranches`. */
+  /** Only if the job has `tracesBranches`. */
   readonly branches?: BranchTrace | undefined;
   /** Only with the trace of real servers. */
   readonly numbering?: EventNumbering | undefined;
   /** The execution records up to the failure, for `parseRecords`. Absent if they were too large. */
-  readonly notes?: Uint8Array;
+  readonly recordBytes?: Uint8Array;
   readonly layout?: RaftLayout | undefined;
   /** Only for a failed run of a kind whose hangs are recorded in part. */
   readonly checkpoints?: readonly Checkpoint[] | undefined;

@@ -12,7 +12,7 @@ import {
   withContext,
   withFindings,
 } from "@raft-stress/results";
-import type { ReplicaNotes } from "./readings.ts";
+import type { ReplicaReadings } from "./readings.ts";
 
 export interface ReplicaRequest {
   /** Whether to read after each write, instead of taking samples. */
@@ -41,9 +41,9 @@ export interface ComparedRun {
 }
 
 /** The replicas must have their names. `eventOf` gets the engine's events. */
-export function compareNoted(
+export function compareReadings(
   verdict: Verdict,
-  { replicas: read }: ReplicaNotes,
+  { replicas: read }: ReplicaReadings,
   request: ReplicaRequest | undefined,
   eventOf = (event: number) => event,
 ): ComparedRun {

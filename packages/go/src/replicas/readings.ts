@@ -1,4 +1,4 @@
-// Reads the notes of the runtime's replica_notes.go.
+// Collects the readings of a service's fields, which the runtime's replica_notes.go sends.
 import {
   type Cell,
   type Input,
@@ -37,7 +37,7 @@ type Note =
   | [...Head<"reached" | "changedCommand" | "tooLarge">, index: number]
   | [...Head<Input["kind"]>, index: number, channel: number, server: EncodedLabel];
 
-export interface NotedReplica {
+export interface ReadReplica {
   readonly replica: Replica;
   readonly process: number;
   readonly cells: Map<number, Cell>;
@@ -52,9 +52,9 @@ const newline = "\n".charCodeAt(0);
 const onDisk = /^os\.File$|\.DB$/;
 const container = /^map\[[^*]|^(?!raft).*\.\w*(?:Map|List|Buffer|Tree|Cache|Store|DB)/;
 
-export class ReplicaNotes {
+export class ReplicaReadings {
   readonly replicas = new Replicas((value) => cellText(value as CellValue | undefined));
-  readonly noted = new Map<number, NotedReplica>();
+  readonly noted = new Map<number, ReadReplica>();
   readonly #logOf: (channel: number) => unknown;
   /** By process and address. */
   readonly #places: Map<number, Pick<Spot, "place" | "functionName"> | undefined>[] = [];
@@ -87,7 +87,7 @@ export class ReplicaNotes {
     this.#apply(this.noted.get(key)!, note, spot);
   }
 
-  #apply(noted: NotedReplica, note: Note, spot: Spot): void {
+  #apply(noted: ReadReplica, note: Note, spot: Spot): void {
     const { replica, process } = noted;
     switch (note[0]) {
       case "changes":
@@ -111,7 +111,7 @@ export class ReplicaNotes {
     }
   }
 
-  #change({ replica, cells }: NotedReplica, change: Change, writer: Writer, spot: Spot): void {
+  #change({ replica, cells }: ReadReplica, change: Change, writer: Writer, spot: Spot): void {
     const [id, hash, value, keys] = change;
     if (keys !== undefined) {
       const path = keys.map((key) =>

@@ -33,7 +33,7 @@ export function goBranchRuns(goRuns: GoRuns, test: string, options: Settings, ha
     async run(traced, signal) {
       const chargedTurns = await chargedTurnsOf(traced, signal);
       const variation = { ...traced.variation, codeHooks: true };
-      const how = { variation, signal, isTrial: true, notesBranches: true, chargedTurns };
+      const how = { variation, signal, isTrial: true, tracesBranches: true, chargedTurns };
       const execute = (hangsAfterMs: number | undefined) =>
         runs.runAndDiscard(traced.job, { ...how, hangsAfterMs }, (judged) => {
           const trace = judged.run.branches;

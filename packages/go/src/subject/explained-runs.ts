@@ -270,7 +270,7 @@ export class ExplainedRuns {
   async #explainFrom(first: JudgedRun, recorded: JudgedRun["run"]): Promise<RunResult> {
     const result = await this.#explainEvents(first, recorded);
     // The samples of a run that was not repeated may show a local field.
-    if (!recorded.notes && !recorded.numbering) return result;
+    if (!recorded.recordBytes && !recorded.numbering) return result;
     return withComparison(result, recorded, this.#comparesReplicas);
   }
 

@@ -6,7 +6,7 @@ import { moduleFile } from "@raft-stress/engine/arguments";
 import { type GoSettings, go, goSettings } from "@raft-stress/engine/build/go-tool";
 import { localModules } from "@raft-stress/engine/files/project";
 import type { SessionRequest, TestSubject } from "@raft-stress/runner";
-import type { Hashes } from "@raft-stress/runner/results";
+import type { Hashes, Sources } from "@raft-stress/runner/results";
 import {
   contentOf,
   hashesOf,

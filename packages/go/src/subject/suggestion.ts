@@ -22,9 +22,9 @@ function suggestForPlainTests(
   const { patterns } = request;
   const canShuffle = !options.shuffle && !options.testOrder;
   const isPlain = tests.every(({ title }) => title === "");
-  const hasCompany = new Set(tests.map(({ prefix }) => prefix)).size < tests.length;
+  const hasOtherTests = new Set(tests.map(({ prefix }) => prefix)).size < tests.length;
   const shuffle = { why: "the tests in random orders", patterns, changes: { shuffle: true } };
-  const also = canShuffle && isPlain && hasCompany ? shuffle : undefined;
+  const also = canShuffle && isPlain && hasOtherTests ? shuffle : undefined;
   if (!options.race && facts.of("raceDetectable").length > 0)
     return { why: "the race detector", patterns, changes: { race: true }, also };
   if ((options.schedules ?? options.maxStall) !== undefined) return also;

@@ -216,8 +216,8 @@ export class VirtualExecutor implements Executor {
   }
 
   #mayHaveCollided(judged: JudgedRun, turn: Turn): boolean {
-    const hasUnwantedCompany = this.maxCapacity !== undefined && turn.hasOverlapped;
-    return hasUnwantedCompany && this.#hasVerdict(judged) && this.#collisions.isSuspect(judged);
+    const hadParallelRuns = this.maxCapacity !== undefined && turn.hasOverlapped;
+    return hadParallelRuns && this.#hasVerdict(judged) && this.#collisions.isSuspect(judged);
   }
 
   /** Returns the first repetition that does not pass, or else the last. */

@@ -214,8 +214,8 @@ export class VirtualRuns {
       ...variationOf(this.#options),
       ...options.variation,
     });
-    const hadBusyCompany = !!isShared && run.stopped === undefined && workMs >= minSharedWorkMs;
-    const wasCpuBound = (wasOverloaded(run) && workMs >= minWorkMs) || hadBusyCompany;
+    const hadBusyOtherTests = !!isShared && run.stopped === undefined && workMs >= minSharedWorkMs;
+    const wasCpuBound = (wasOverloaded(run) && workMs >= minWorkMs) || hadBusyOtherTests;
     // A panic, a deadlock, a race or a violation is a bug on a machine of any speed.
     if (!wasCpuBound || (failure?.kind !== "failed" && failure?.kind !== "timeout")) return first;
     if (hasOtherFailure(run.verdict, outputOf(first))) return first;

@@ -4,7 +4,7 @@ import { isHang, isViolation, pluralise } from "@raft-stress/results";
 import type { Investigation } from "@raft-stress/runner";
 import { processors, stoppedByFailures } from "@raft-stress/runner";
 import type { Cause, FailedRun } from "@raft-stress/runner/results";
-import { formatInterval, hasCompany, wilsonInterval } from "@raft-stress/runner/results";
+import { formatInterval, hasOtherTests, wilsonInterval } from "@raft-stress/runner/results";
 import type { Labelled } from "../report.ts";
 import { knownBugNotes } from "./known-bug.ts";
 import type { ShownCause } from "./shown-cause.ts";
@@ -64,7 +64,7 @@ function goTestAdvice({ failure }: ShownCause): string | undefined {
 function otherTestTexts({ tests }: Cause, { run, failure }: ShownCause): readonly string[] {
   if (!failure.observed?.isPlainTest || failure.kind !== "failed" || tests.length < 2) return [];
   const others = tests.map(({ tally }) => tally.test.name).filter((name) => name !== run.job.test);
-  const how = hasCompany(run) ? "replay the log of a test" : "run a test alone";
+  const how = hasOtherTests(run) ? "replay the log of a test" : "run a test alone";
   return [`in ${joinWithLimit(others, maxNamedTests)}; ${how} to have it explained`];
 }
 

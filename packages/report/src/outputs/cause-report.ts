@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { replayOfLog } from "@raft-stress/options";
 import { formatSeconds, isThrown, locationsOf, sourceLocationsIn } from "@raft-stress/results";
 import type { Cause } from "@raft-stress/runner/results";
-import { hasCompany, runsToConfirm } from "@raft-stress/runner/results";
+import { hasOtherTests, runsToConfirm } from "@raft-stress/runner/results";
 import { commitCopy } from "@raft-stress/system/commit-copy";
 import { userShell } from "@raft-stress/system/shell";
 import type { CauseReport, CodeLine, Command, FailedTest, ReportedEvent } from "../report.ts";
@@ -123,7 +123,7 @@ function commandsOf(cause: Cause, shown: ShownCause, ending: ClosingOptions): re
   const isInCopy = commitCopy() !== undefined;
   const withLog = replayByLog(shown);
   // The whole order of a shared process is too long for a command.
-  const hasLongOrder = hasCompany(shown.run) && proof?.rate === undefined;
+  const hasLongOrder = hasOtherTests(shown.run) && proof?.rate === undefined;
   const replay = (isInCopy || hasLongOrder || job.plan ? withLog : undefined) ?? proof?.command;
   const exact = !isInCopy && userShell() === "posix" ? external?.command : undefined;
   // An external run may have written files.

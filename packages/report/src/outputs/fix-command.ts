@@ -10,7 +10,7 @@ import {
   explainedCauses,
   extendedDirectory,
   failsOnDemand,
-  hasCompany,
+  hasOtherTests,
   isFixable,
   longDurationText,
   moreDirectoryOf,
@@ -103,7 +103,7 @@ function withMoreFailures(
       ? replayCommand(job.test, seeds[0] ?? job.seed).replace(/ -n 1(?= |$)|$/, runs)
       : replayOfLog(log) + runs;
   // `merge` has no backend that knows the other tests in the process of a seed.
-  const lacksOrder = hasCompany(shortest) && !command.includes(" --test-order ");
+  const lacksOrder = hasOtherTests(shortest) && !command.includes(" --test-order ");
   const { testOrder, repeat = 1 } = (lacksOrder && variation) || {};
   const collect = command + options + formatOptions({ testOrder, repeat, output });
   return { note: `${note}; collect more failures before you edit`, collect };

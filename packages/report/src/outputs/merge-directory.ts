@@ -6,8 +6,8 @@ import {
   directoryNameFor,
   hasFailed,
   LogStore,
-  noteResults,
   recordFileName,
+  rememberResults,
   writeMergedRecord,
 } from "@raft-stress/runner/results";
 import { UserError } from "@raft-stress/system/exit-codes";
@@ -38,7 +38,7 @@ export function writeMergeDirectory(
     notify(`raft-stress: merge: '${directory}' has runs of its own, and accept reads only those`);
   else {
     writeMergedRecord(directory, shards);
-    noteResults(directory, hasFailed(parts.tally));
+    rememberResults(directory, hasFailed(parts.tally));
   }
   const page = join(directory, hasRuns ? "merged-report.html" : "report.html");
   if (needsPage) return page;

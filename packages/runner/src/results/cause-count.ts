@@ -235,7 +235,7 @@ export function successorsOf(counts: readonly CauseCount[]): ReadonlyMap<string,
 }
 
 /** Reports whether other tests, or repetitions of its own, have shared the process of a Go run. */
-export function hasCompany({ job, variation = {} }: FailedRun): boolean {
+export function hasOtherTests({ job, variation = {} }: FailedRun): boolean {
   const { testOrder = job.test, repeat = 1 } = variation;
   return (testOrder.includes(",") && !job.test.endsWith(testOrder)) || repeat > 1;
 }
@@ -255,7 +255,7 @@ function runToShow(first: FailedRun, second: FailedRun): FailedRun {
     own(second) - own(first) ||
     whole(second) - whole(first) ||
     rank(second) - rank(first) ||
-    Number(hasCompany(first)) - Number(hasCompany(second)) ||
+    Number(hasOtherTests(first)) - Number(hasOtherTests(second)) ||
     branches(second) - branches(first) ||
     logs(second) - logs(first) ||
     first.length - second.length;

@@ -6,8 +6,8 @@ export {
   type FailedRun,
   failedRetry,
   failedRun,
-  hasCompany,
   hasEndedRuns,
+  hasOtherTests,
   isViolation,
   isWholeCheck,
   mergeCauseCounts,
@@ -54,12 +54,6 @@ export { directoriesUpToRoot, Project } from "./fingerprint/project.ts";
 export { type FoundShard, isFromMerge, readShards } from "./found-shards.ts";
 export { declaredSkips, unreachedEvents, unreachedGoals, unsupportedTests } from "./goals.ts";
 export { byImportance, type Importance, importanceOf, isFrequent } from "./importance.ts";
-export {
-  isHiddenDirectory,
-  lastFailingResults,
-  noteResults,
-  revealDirectory,
-} from "./remembered-paths.ts";
 export { hasChanges, type LoggedCommit } from "./log-commits.ts";
 export { endOfLog } from "./log-end.ts";
 export {
@@ -93,6 +87,12 @@ export {
 export { onlyExitStatus } from "./qualifications/tests.ts";
 export { isRepeatedGuess } from "./rank-leads.ts";
 export { relocated } from "./relocate.ts";
+export {
+  isHiddenDirectory,
+  lastFailingResults,
+  rememberResults,
+  revealDirectory,
+} from "./remembered-paths.ts";
 export { replicaFacts, uncomparedFacts } from "./replica-facts.ts";
 export { requiredStepsFact } from "./required-facts.ts";
 export {

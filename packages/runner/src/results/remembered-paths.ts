@@ -1,5 +1,5 @@
 // Remembers paths on this machine between commands, so that stored files need not contain them.
-// The notes are in the user's cache, so any of them may be missing.
+// They are in the user's cache, so any of them may be missing.
 
 import { constants, mkdirSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -18,13 +18,13 @@ const maxBytes = 64 * 1024;
 
 const fileOf = (key: string) => join(userCache("notes"), hexHash(key, 32));
 
-/** Returns "" if there is no such note, or if a later one could not have replaced it. */
-function readNote(key: string): string {
+/** Returns "" if there is no such entry, or if a later one could not have replaced it. */
+function readEntry(key: string): string {
   return isAccessible(userCache("notes"), constants.W_OK) ? readOrEmpty(fileOf(key)) : "";
 }
 
-function writeNote(key: string, text: string): void {
-  if (readNote(key) === text) return;
+function writeEntry(key: string, text: string): void {
+  if (readEntry(key) === text) return;
   attempt(() => {
     mkdirSync(userCache("notes"), { recursive: true, mode: 0o700 });
     writeAtomically(fileOf(key), text);
@@ -36,15 +36,15 @@ const nameOf = (directory: string) => `hash ${hexHash(directory, 12)}`;
 
 /** Returns a name for a directory that says nothing about it to other people. */
 export function hideDirectory(directory: string): string {
-  writeNote(nameOf(directory), directory);
+  writeEntry(nameOf(directory), directory);
   return nameOf(directory);
 }
 
 export const isHiddenDirectory = (name: string) => /^hash [\da-f]{12}$/.test(name);
 
-/** The inverse of `hideDirectory`. Without a note, it tries the parents of the `near` paths. */
+/** The inverse of `hideDirectory`. Without an entry, it tries the parents of the `near` paths. */
 export function revealDirectory(name: string, near: readonly string[]): string | undefined {
-  const candidates = [readNote(name), ...near.flatMap(withParents)];
+  const candidates = [readEntry(name), ...near.flatMap(withParents)];
   return candidates.find((each) => nameOf(each) === name);
 }
 
@@ -55,18 +55,18 @@ function currentProject(): string {
 }
 
 /** Records that a command has written its results, in place of any that the directory had. */
-export function noteResults(directory: string, hasFailed: boolean): void {
+export function rememberResults(directory: string, hasFailed: boolean): void {
   attempt(() => {
     const [project, path] = [currentProject(), realpathSync(directory)];
-    writeNote(`failures in ${path}`, hasFailed ? project : "");
-    if (hasFailed) writeNote(`failures of ${project}`, path);
+    writeEntry(`failures in ${path}`, hasFailed ? project : "");
+    if (hasFailed) writeEntry(`failures of ${project}`, path);
   });
 }
 
 /** Returns where this project's last failing command wrote, and whether that is still its own. */
 export function lastFailingResults() {
   const project = currentProject();
-  const directory = readNote(`failures of ${project}`);
+  const directory = readEntry(`failures of ${project}`);
   if (directory === "") return undefined;
-  return { directory, isReplaced: readNote(`failures in ${directory}`) !== project };
+  return { directory, isReplaced: readEntry(`failures in ${directory}`) !== project };
 }

@@ -64,15 +64,15 @@ export interface RunResult
   readonly readFiles?: Readonly<Record<string, string>>;
   /** What `Batch.scope` asks for. Text passes between threads much faster than objects. */
   readonly timelineJson?: string;
-  /** What `Batch.notesBranches` asks for. */
+  /** What `Batch.tracesBranches` asks for. */
   readonly branches?: BranchTrace;
   /** Whether the test skipped itself. Its outcome is `pass`. */
   readonly isSkipped?: boolean;
   /** Whether it is skipped because the test has no subtest of this name. */
   readonly isUnknown?: boolean;
   readonly hasSkippedSubtest?: boolean;
-  /** The tests of `SessionRequest.company` that have skipped themselves in its process. */
-  readonly skippedCompany?: readonly string[];
+  /** The tests of `SessionRequest.otherTests` that have skipped themselves in its process. */
+  readonly skippedOtherTests?: readonly string[];
   readonly passedSubtests?: readonly string[];
   readonly reported?: ReportedCases;
   readonly facts?: readonly CommandFact[];

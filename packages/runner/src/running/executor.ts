@@ -16,7 +16,7 @@ export interface Batch {
   /** Records this part of the timelines. Only the executors of TypeScript support this. */
   readonly scope?: Scope;
   /** Gives each result its `branches`. Only the executors of TypeScript support this. */
-  readonly notesBranches?: boolean;
+  readonly tracesBranches?: boolean;
   /**
    * Whether the batch runs on a dedicated thread, so that a crash of that thread can be attributed
    * to it.

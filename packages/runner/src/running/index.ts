@@ -81,3 +81,4 @@ export type {
 export type { Backend, Suite, UncountedOptions } from "./suite.ts";
 export { setLongTimeout } from "./timer.ts";
 export { inTurn, Turn } from "./turns.ts";
+export { warningLines } from "./warnings.ts";

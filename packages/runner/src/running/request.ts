@@ -60,7 +60,7 @@ export interface SessionRequest extends Partial<ChosenOptions> {
   /** A directory of an earlier session, which gets the logs in place of a new one. */
   readonly logDirectory?: string | undefined;
   /** The Go tests that share the process of every run, although they are not selected. */
-  readonly company?: readonly string[] | undefined;
+  readonly otherTests?: readonly string[] | undefined;
   /** Whether another command only counts these runs, and discards their output directory. */
   readonly isMeasurement?: boolean;
   /** Whether Go tests are built with debug information. */

@@ -4,6 +4,7 @@ import type { AcceptedFailure } from "@raft-stress/results/stored";
 import type { Scope, Timeline } from "@raft-stress/timeline";
 import type { LogHeader, LogOrigin } from "../results/log-file.ts";
 import type { RunResult } from "../results/run-result.ts";
+import type { Sources } from "../results/sources.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Hashes } from "../results/tested-files.ts";
 import type { ChosenOptions, Notice } from "../settings/chosen.ts";

@@ -80,7 +80,7 @@ export async function executeRuns(
     onRun(run) {
       const { outcome, readFiles, variableHashes } = run.result;
       if (readFiles) addReadFiles(session, readFiles);
-      if (outcome !== "pass") failedCode.note(session.tests[run.test]!.name, variableHashes);
+      if (outcome !== "pass") failedCode.record(session.tests[run.test]!.name, variableHashes);
       backend.onRun?.(run.result);
       const decided = new Set(backend.takeDecided?.());
       if (decided.size > 0)

@@ -22,7 +22,7 @@ const afterSignalMs = 700;
 /** The largest budget if Ctrl-C has stopped the runs. */
 const afterCtrlCMs = 15_000;
 /** Long runs raise the budget to this even for one cause, as a rare failure needs many runs. */
-const earnedMs = 30_000;
+const afterLongRunsMs = 30_000;
 /** All recordings of a run take about so many times as long as the run. */
 const recordingFactor = 8;
 
@@ -33,31 +33,31 @@ export interface Explained {
 }
 
 interface Listeners extends Pick<ExplainOptions, "onReduced" | "onExplained"> {
-  onHurried(): void;
+  onAfterSignal(): void;
 }
 
 /** Explains the failures as far as the budget and signals allow. */
 export async function explainUntilStopped(
   command: Command,
   interruption: InterruptWatcher,
-  { onHurried, ...listeners }: Listeners,
+  { onAfterSignal, ...listeners }: Listeners,
 ): Promise<Explained> {
   const { options, output } = command.session;
-  const isHurried = interruption.exitCode !== undefined;
+  const isAfterSignal = interruption.exitCode !== undefined;
   const wantedMs = options.explainBudget ?? usualBudgetMs(command);
-  const extraMs = options.explainBudget === undefined && !isHurried ? recordingMs(command) : 0;
-  const budgetMs = isHurried ? Math.min(wantedMs, afterCtrlCMs) : wantedMs;
+  const extraMs = options.explainBudget === undefined && !isAfterSignal ? recordingMs(command) : 0;
+  const budgetMs = isAfterSignal ? Math.min(wantedMs, afterCtrlCMs) : wantedMs;
   const { deadlines, stop } = startBudget(budgetMs + extraMs, searchShare * budgetMs);
   const found = new Map<string, Investigation>();
   const explained = { investigations: found, signal: deadlines.whole.signal };
-  const work = () => explain(command, { found, deadlines, isHurried, ...listeners });
-  if (!isHurried) {
+  const work = () => explain(command, { found, deadlines, isAfterSignal, ...listeners });
+  if (!isAfterSignal) {
     interruption.onSignal(stop);
     await work();
     return explained;
   }
   interruption.onSecondSignal(stop);
-  onHurried();
+  onAfterSignal();
   try {
     await command.backend.executor.abandonRuns?.();
     await work();
@@ -104,5 +104,5 @@ function usualBudgetMs({ backend, tally }: Command): number {
   const seconds = sum(tally.tests.map(({ real, total }) => real.mean * total || 0));
   const runsMs = (1000 * seconds) / backend.executor.capacity;
   const longestMs = usual.reduce((a, b) => Math.max(a, b), 0);
-  return Math.max(longestMs, Math.min(runsMs / 2, Math.max(sum(usual), earnedMs)));
+  return Math.max(longestMs, Math.min(runsMs / 2, Math.max(sum(usual), afterLongRunsMs)));
 }

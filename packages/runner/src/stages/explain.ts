@@ -38,7 +38,7 @@ export interface ExplainOptions {
   readonly found: Map<string, Investigation>;
   readonly deadlines: Deadlines;
   /** Whether Ctrl-C has stopped the runs. */
-  readonly isHurried: boolean;
+  readonly isAfterSignal: boolean;
   /** Called after each cause. */
   onReduced(): void;
   /** Called when only the recordings for report.html are left. */
@@ -52,12 +52,12 @@ export interface ExplainOptions {
  * can show them.
  */
 export async function explain(command: Command, options: ExplainOptions): Promise<void> {
-  const { found, deadlines, isHurried, onExplained } = options;
+  const { found, deadlines, isAfterSignal, onExplained } = options;
   const { report } = command.session.options;
   if (deadlines.budgetMs >= minBudgetMs)
     await measureNeededDelays(command, deadlines.searches.part(1 / 3));
   const causes = causesOf(command.tally);
-  if (!isHurried) announce(causes.slice(0, explainedCauses), command.session);
+  if (!isAfterSignal) announce(causes.slice(0, explainedCauses), command.session);
   const explainer = new Explainer(command, options);
   if (deadlines.budgetMs >= minBudgetMs)
     await continueViolations(command, deadlines.searches.part(1 / 4));
@@ -90,11 +90,11 @@ class Explainer {
 
   /** A search leaves half of the time to later ones, which may not need it. */
   async search(causes: readonly Cause[]): Promise<void> {
-    const { deadlines, isHurried } = this.#options;
+    const { deadlines, isAfterSignal } = this.#options;
     const { searches } = deadlines;
     const shown = causes.slice(0, explainedCauses);
     // Without a time limit, shrinking every cause could take much longer than finding it.
-    const shrinksAllPlans = this.#command.session.options.for !== undefined && !isHurried;
+    const shrinksAllPlans = this.#command.session.options.for !== undefined && !isAfterSignal;
     const others = causes.slice(explainedCauses);
     const withPlans = shrinksAllPlans
       ? others.filter((it) => it.shortest.failure?.context.plan)

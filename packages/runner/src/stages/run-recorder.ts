@@ -5,7 +5,7 @@ import { ownVersion } from "@raft-stress/system/installation";
 import { markUnwritten } from "@raft-stress/system/unwritten-files";
 import type { RunsBefore } from "../jobs/order.ts";
 import { DiskReserve, isDiskFull } from "../results/disk-reserve.ts";
-import { noteResults } from "../results/remembered-paths.ts";
+import { rememberResults } from "../results/remembered-paths.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import {
   recordFileName,
@@ -114,7 +114,8 @@ export class RunRecorder {
     const { testedAs, seed, before, options } = session;
     // Accepted failures are marked only when the runs have ended.
     const isJudged = this.reason !== undefined || session.acceptance === undefined;
-    if (!session.request.isMeasurement) noteResults(logs.directory, isJudged && hasFailed(tally));
+    if (!session.request.isMeasurement)
+      rememberResults(logs.directory, isJudged && hasFailed(tally));
     const tests = tally.tests.map((test, i) => testRecord(test, this.#finished[i]!.state()));
     return writeRecord(logs.directory, {
       subject: recordName(testedAs, options.shard),

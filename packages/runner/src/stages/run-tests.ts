@@ -89,7 +89,7 @@ export async function runTests(request: SessionRequest, wiring: Wiring, open?: O
       const { explainUntilStopped } = await import("./explain-stage.ts");
       const stage = await explainUntilStopped(command, interruption, {
         onReduced: () => record.write(),
-        onHurried: listener.onExplainingAfterSignal,
+        onAfterSignal: listener.onExplainingAfterSignal,
         onExplained: (found) => listener.onExplained({ ...known, explained: found }),
       });
       [explained, timeUp] = [stage.investigations, stage.signal];

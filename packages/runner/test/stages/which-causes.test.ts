@@ -25,7 +25,7 @@ it.each([
   await explain({ session, tally, backend } as never, {
     found: new Map(),
     deadlines: { budgetMs, searches: whole, whole, repetitions: new AbortController().signal },
-    isHurried: false,
+    isAfterSignal: false,
     onExplained: async () => {},
     onReduced: () => reduced++,
   });

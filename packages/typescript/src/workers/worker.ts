@@ -68,7 +68,9 @@ async function runBatch(
   };
   const run = (job: Job) => {
     if (batch.scope) return subject.record(job, settings, batch.scope);
-    return batch.notesBranches ? subject.noteBranches(job, settings) : subject.judge(job, settings);
+    return batch.tracesBranches
+      ? subject.noteBranches(job, settings)
+      : subject.judge(job, settings);
   };
   const failuresLeft: Record<string, number> = { ...(start ?? batch).failuresLeft };
   const results: BatchResults[number][] = [];

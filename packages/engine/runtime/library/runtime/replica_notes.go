@@ -1,6 +1,6 @@
 //go:build go1.23
 
-// Tells the host which cells of a replica have changed; go/src/replicas/notes.ts reads that. A note
+// Tells the host which cells of a replica have changed; replicas/readings.ts reads that. A note
 // is the byte 3 and a line of JSON: [kind, process, label, [callers], values...].
 
 package runtime

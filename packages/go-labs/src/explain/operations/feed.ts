@@ -34,8 +34,8 @@ export function operationsIn(run: RecordedRun, endpoints: Endpoints | undefined)
   return feed.finish();
 }
 
-export function operationsInNotes(notes: Uint8Array | undefined, endpoints: Endpoints) {
-  const records = parseRecords(notes).filter(({ server }) => !server?.isKilled);
+export function operationsInRecords(bytes: Uint8Array | undefined, endpoints: Endpoints) {
+  const records = parseRecords(bytes).filter(({ server }) => !server?.isKilled);
   return operationsIn(new RecordedRun(records, []), endpoints);
 }
 

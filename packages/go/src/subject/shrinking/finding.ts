@@ -167,7 +167,7 @@ function sentenceOf(finding: ExperimentFinding): string {
     case "choice":
       return `the failure depends on ${choicesText(finding.choices)}`;
     case "testOrder":
-      return comparisonText(finding, companyText(finding), "alone");
+      return comparisonText(finding, otherTestsText(finding), "alone");
     case "alone": {
       const { failed, runs } = finding.rate;
       const rate = `in ${failed} of ${runs} runs`;
@@ -214,7 +214,11 @@ function sentenceOf(finding: ExperimentFinding): string {
 }
 
 /** A later test matters only if both are parallel. */
-function companyText({ test, order, repeat }: ExperimentFinding & { type: "testOrder" }): string {
+function otherTestsText({
+  test,
+  order,
+  repeat,
+}: ExperimentFinding & { type: "testOrder" }): string {
   const position = order.indexOf(test);
   const clause = (tests: readonly string[], verbs: readonly string[]) => {
     const names = tests.length > maxNamedTests ? `${tests.length} other tests` : formatList(tests);

@@ -40,14 +40,14 @@ export async function findTestOrder(
   const order = orderWith(kept);
   const alone = new Arm(trials, aloneOrder(test), trials.newProofSeeds());
   const together = alone.with({ testOrder: order.join(), repeat });
-  const needsCompany = kept.length > 0 || repeat > 1;
-  if (needsCompany && (await failsMoreOften(trials, together, alone))) {
+  const needsOtherTests = kept.length > 0 || repeat > 1;
+  if (needsOtherTests && (await failsMoreOften(trials, together, alone))) {
     const { rate, variation } = together;
     const arms = { rate, control: alone.asControl, replay: { variation, seeds: rate.seeds } };
     return { type: "testOrder", test, order, repeat, isUnfinished: !isMinimal, ...arms };
   }
   await alone.extend(proofRuns);
-  const seeds = [...alone.rate.seeds, ...(needsCompany ? [] : [seed])];
+  const seeds = [...alone.rate.seeds, ...(needsOtherTests ? [] : [seed])];
   if (seeds.length === 0) return undefined;
   const { rate, variation } = alone;
   return { type: "alone", rate, needed: undefined, replay: { variation, seeds } };

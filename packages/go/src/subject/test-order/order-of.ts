@@ -19,7 +19,7 @@ export function unsharedOptions({ testOrder }: Pick<TestOrder, "testOrder">) {
   return testOrder === undefined ? { shuffle: false, repeat: 1 } : {};
 }
 
-/** Returns the selected tests of a package and their company, in the `declared` order. */
+/** Returns the selected tests of a package and `otherTests`, in the `declared` order. */
 export function sharingCandidates(
   declared: readonly string[],
   prefix: string,
@@ -28,7 +28,7 @@ export function sharingCandidates(
   const own = tests.filter((test) => (test.prefix ?? "") === prefix);
   const selected = new Set(own.map(({ name }) => name.slice(prefix.length)));
   for (const test of options.testOrder?.split(",") ?? []) selected.add(test);
-  for (const test of request.company ?? []) if (declared.includes(test)) selected.add(test);
+  for (const test of request.otherTests ?? []) if (declared.includes(test)) selected.add(test);
   return [...new Set([...declared, ...selected])].filter((test) => selected.has(test));
 }
 

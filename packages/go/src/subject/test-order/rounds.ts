@@ -57,11 +57,11 @@ export class Rounds<Process extends SharedProcess> {
     const outcomes = await this.#outcomesFor(job, signal);
     const outcome = outcomes?.get(job.test);
     if (outcome?.type === "failed") this.#untaken.set(keyOf(outcome), undefined);
-    if (outcome?.type !== "passed" || !this.#options.session.request.company) return outcome;
-    const skippedCompany = [...outcomes!].flatMap(([test, other]) =>
+    if (outcome?.type !== "passed" || !this.#options.session.request.otherTests) return outcome;
+    const skippedOtherTests = [...outcomes!].flatMap(([test, other]) =>
       other.type === "passed" && other.result.isSkipped ? test : [],
     );
-    return { ...outcome, result: { ...outcome.result, skippedCompany } };
+    return { ...outcome, result: { ...outcome.result, skippedOtherTests } };
   }
 
   /** Returns the failures that no job has asked for, for example because the time was up. */
@@ -80,12 +80,14 @@ export class Rounds<Process extends SharedProcess> {
     const { shuffle, testOrder, repeat } = this.#options.session.options;
     const isRepeated = repeat > 1 && (iteration === 0 || this.#hasUnselected);
     const order = { repeat: isRepeated ? repeat : 1 };
-    const hasCompany = () => this.#options.tests().length > 1 || isRepeated;
+    const hasOtherTests = () => this.#options.tests().length > 1 || isRepeated;
     if (testOrder !== undefined && !shuffle) return undefined;
-    if (this.#hasUnselected) return hasCompany() ? this.#execute(job, order, signal) : undefined;
+    if (this.#hasUnselected) return hasOtherTests() ? this.#execute(job, order, signal) : undefined;
     const known = this.#rounds.get(iteration);
     if (known === undefined)
-      return this.#isDue(iteration) && hasCompany() ? this.#start(job, order, signal) : undefined;
+      return this.#isDue(iteration) && hasOtherTests()
+        ? this.#start(job, order, signal)
+        : undefined;
     // A worker that would only wait executes a later round meanwhile.
     if (this.#inProgress.has(iteration)) await this.#startNextAfter(job, signal);
     return known;
@@ -94,7 +96,7 @@ export class Rounds<Process extends SharedProcess> {
   /** Whether the other tests of a process have no jobs, so that each job has its own round. */
   get #hasUnselected(): boolean {
     const { options, request } = this.#options.session;
-    return options.testOrder !== undefined || request.company !== undefined;
+    return options.testOrder !== undefined || request.otherTests !== undefined;
   }
 
   get #interval(): number {

@@ -11,7 +11,7 @@ import {
 import { UserError } from "@raft-stress/system/exit-codes";
 import { codeAt } from "@raft-stress/system/files";
 import { splitPlace } from "@raft-stress/timeline";
-import { hasCompany } from "../../results/cause-count.ts";
+import { hasOtherTests } from "../../results/cause-count.ts";
 import type { Cause, FailedRun } from "../../results/tally.ts";
 import type { BranchRuns, TracedRun } from "../../running/branch-runs.ts";
 import {
@@ -46,7 +46,8 @@ export function openComparison(command: Command, cause: Cause, deadlines: Deadli
   const { backend: owner = backend, test = job.test } = backend.partOf?.(job.test) ?? {};
   const source = owner.branchRuns?.(test);
   // The branches of other tests would be in the comparison.
-  if (source === undefined || !isComparable(cause.shortest) || hasCompany(cause.shortest)) return;
+  if (source === undefined || !isComparable(cause.shortest) || hasOtherTests(cause.shortest))
+    return;
 
   const { tally, found } = cause.tests.find((each) => each.tally.test.name === job.test)!;
   const { codeHash, simulation, options } = owner.origin;

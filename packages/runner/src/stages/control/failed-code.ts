@@ -22,7 +22,7 @@ import { changedReadFiles } from "../tested-code/read-files.ts";
 export class FailedCode {
   readonly #command: Command;
   readonly #startMs = Date.now();
-  readonly #noted = new Map<string, Promise<void>>();
+  readonly #recorded = new Map<string, Promise<void>>();
   /** The listed projects. Several tests usually share one. */
   readonly #projects = new Map<string, ReturnType<typeof listProject>>();
 
@@ -34,10 +34,10 @@ export class FailedCode {
    * Call it at once when a test fails, because the user may then begin to edit. `read` has the
    * variables that a simulated Go run has read.
    */
-  note(name: string, read?: Hashes): void {
-    if (this.#noted.has(name) || this.#command.session.request.isMeasurement) return;
+  record(name: string, read?: Hashes): void {
+    if (this.#recorded.has(name) || this.#command.session.request.isMeasurement) return;
     const { facts } = this.#command.tally;
-    const noted = this.#describe(name, read).then(({ fact, files }) => {
+    const recorded = this.#describe(name, read).then(({ fact, files }) => {
       // With --resume, the latest code that has failed counts.
       facts.remove("failedCode", name);
       facts.add(fact);
@@ -46,11 +46,11 @@ export class FailedCode {
         if (!facts.of("failedCode").some((each) => each.code === code))
           facts.remove("failedFiles", undefined, code);
     });
-    this.#noted.set(name, noted);
+    this.#recorded.set(name, recorded);
   }
 
   async finish(): Promise<void> {
-    await Promise.all(this.#noted.values());
+    await Promise.all(this.#recorded.values());
   }
 
   /** For `more:`, joins the control in the parent directory, even if no run will fail. */
@@ -76,7 +76,7 @@ export class FailedCode {
       // What has changed may be no part of the hash.
       const code = changes.length > 0 ? `not ${old?.code}` : fact.code;
       tally.facts.add({ ...fact, code, variables: old?.variables ?? {} });
-      this.#noted.set(name, Promise.resolve());
+      this.#recorded.set(name, Promise.resolve());
       if (changes.length > 0)
         session.warn(
           `the runs of ${name} add nothing to the control in '${directory}', whose failures ` +
