@@ -347,6 +347,15 @@ describe("the code as it ran", () => {
     expect(run.view([3]).calls[0]!.lastSet).toEqual(["term in #1 at raft.ts:31"]);
   });
 
+  it("names no write from before a gap in the recording", () => {
+    const run = new Run().set(31, "term", 2, 1);
+    run
+      .at(300)
+      .enter(1, "vote", 10)
+      .compare(1, 11, 2, 2, [["Raft", "term"]]);
+    expect(run.view([300]).calls[0]!.lastSet).toEqual([]);
+  });
+
   it("names the element whose key the call has, if the read names only its list", () => {
     const run = new Run();
     for (const peer of [1, 2]) {

@@ -73,3 +73,16 @@ it.runIf(has("go"))("hides a variable that a Go test only reads", async () => {
   const { log } = await fail(["--go", ".", "TestSetting"], options);
   expectHidden((await execute(["logs", log, "--code", "end"], options)).stdout, "HABITS_TOKEN");
 });
+
+it.runIf(has("go"))("hides a variable in a process that tests share in real time", async () => {
+  const cwd = project({
+    "go.mod": "module m\ngo 1.22\n",
+    "a_test.go": `package m
+      import ("os"; "testing")
+      var key string
+      func TestLogIn(t *testing.T) { key = os.Getenv("API_TOKEN") }
+      func TestGuest(t *testing.T) { if key != "" { t.Fatal("logged in with", key) } }`,
+  });
+  const { text } = await fail(["--go", ".", "--clock", "real"], { cwd, env: { API_TOKEN: token } });
+  expectHidden(text, "API_TOKEN");
+});

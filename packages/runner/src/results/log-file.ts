@@ -13,8 +13,8 @@ import { shellWord } from "@raft-stress/system/shell";
 import { readText } from "@raft-stress/system/text-file";
 import type { Settings } from "../settings/settings.ts";
 import type { SubjectType } from "../settings/subject-type.ts";
-import { hideDirectory } from "./remembered-paths.ts";
 import { commitForLog, type LoggedCommit } from "./log-commits.ts";
+import { hideDirectory } from "./remembered-paths.ts";
 import type { RunResult } from "./run-result.ts";
 
 /** Identifies the tested code in the header of a log. */

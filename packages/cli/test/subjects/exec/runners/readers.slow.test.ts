@@ -328,6 +328,13 @@ it("has a row for each failed test of jest without a report", () => {
   expect(reported!.explainsFailure).toBe(true);
 });
 
+it("names a test of jest by its path in the project, however jest prints it", () => {
+  const output = recordingsOf("jest").outputOf("lost");
+  const run = { ...script, whole: asFailed(), asFailed, output, exitCode: 1, timedOut: false };
+  const { reported } = judgeRun(run, new Project(project({ "jest.test.cjs": "" })));
+  expect(reported!.cases.map(({ name }) => name)).toEqual(["jest.test.cjs > ledger › replicates"]);
+});
+
 it("does not count the tests of a child binary that prints to the same output", () => {
   const child =
     "\nrunning 1 test\ntest child ... FAILED\n\ntest result: FAILED. 0 passed; 1 failed\n";
