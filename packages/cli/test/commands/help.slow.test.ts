@@ -80,11 +80,11 @@ describe("help", () => {
   });
 
   it("has every page and section that a message, a template or a command names", () => {
-    const topics = ["cli/src", "cli/templates", "go/src", "harness/src", "raft/src"].flatMap(
-      (path) =>
-        readdirSync(fileOf(`packages/${path}`), { recursive: true, encoding: "utf8" })
-          .filter((name) => /\.(?:ts|txt)$/.test(name))
-          .flatMap((name) => read(`packages/${path}/${name}`).match(topicPattern) ?? []),
+    const sources = readdirSync(fileOf("packages")).map((name) => `${name}/src`);
+    const topics = [...sources, "cli/templates"].flatMap((path) =>
+      readdirSync(fileOf(`packages/${path}`), { recursive: true, encoding: "utf8" })
+        .filter((name) => /\.(?:ts|txt)$/.test(name))
+        .flatMap((name) => read(`packages/${path}/${name}`).match(topicPattern) ?? []),
     );
     expect(topics).toContain("go#part-x");
     const exists = (topic: string) => {

@@ -138,7 +138,7 @@ const makesRuns = (group: Effect["group"], value: string | undefined, count: num
 const effects: Record<OptionName, Effect | string> = {
   workers: says("reports", "2", / · 2 at a time/),
   iter: makesRuns("reports", "2", 2),
-  sequential: "jobs/order",
+  sequential: "../../runner/test/jobs/order",
   loop: { group: "loop", shows: ({ runs }) => runs.length > 3 },
   watch: "commands/watch.slow",
   growth: says("loop", "2", /multiplied by 2/),
