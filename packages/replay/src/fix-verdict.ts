@@ -47,11 +47,14 @@ export function verdictOn(checked: CheckedCause, check: Check): FixVerdict {
   const retried = evidence.find(({ retriedRuns }) => retriedRuns > 0);
   if (retried) return { ...about, outcome: "changed", reason: retriedText(retried) };
   const decisive = decisiveEvidence(checked);
+  // One test without a control stops the further runs of all tests, so it is the reason to give.
+  const uncontrolled = decisive.find((each) => neededRuns(checked, each) === undefined);
   const doubt =
     doubtOf(obstacleOf(checked, check)) ??
     doubtOf(decisive.length === 0 ? onlyWithSlowLines : undefined) ??
     doubtOf(decisive.find(({ pastRuns }) => pastRuns === 0)?.earlyEnds) ??
     doubtOf(evidence.find((each) => each.suspicion)?.suspicion) ??
+    (uncontrolled && withoutControl(uncontrolled)) ??
     decisive.map((each) => tooFewRuns(checked, each)).find(Boolean);
   if (doubt !== undefined) {
     const next = doubt.options === undefined ? undefined : check.command + doubt.options;
@@ -123,8 +126,7 @@ function failingText({ evidence, seenIn }: CheckedCause): string {
 function tooFewRuns(checked: CheckedCause, evidence: FixEvidence): Doubt | undefined {
   const { demand, pastRuns, earlyEnds } = evidence;
   const needed = neededRuns(checked, evidence);
-  if (needed === undefined) return withoutControl(evidence);
-  if (pastRuns >= needed) return undefined;
+  if (needed === undefined || pastRuns >= needed) return undefined;
   const { until, lackedMs } = checked;
   const reason =
     `${until ? `--until asks for ${until.text}` : controlText(evidence)}, so ` +

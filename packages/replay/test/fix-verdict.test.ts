@@ -89,6 +89,12 @@ describe("the control", () => {
     expect(textFor(checked({}, rare))).toMatch(/^unknown: .* of TestB must/);
     expect(textFor(checked({ before: [{ ...bug, checkCounts: [1] }] }, rare))).toMatch(/^gone/);
   });
+
+  it("asks for a bound if any test has none, because more runs alone cannot decide", () => {
+    const cause = checked(had(3, 90), { ...had(0, 900), row: { name: "TestB", test: "TestB" } });
+    expect(furtherRuns(cause).size).toBe(0);
+    expect(textFor(cause)).toMatch(/^unknown: .* of TestB, .* => check --until 1%@95%$/s);
+  });
 });
 
 describe("slow lines", () => {
