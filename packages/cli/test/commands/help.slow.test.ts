@@ -21,7 +21,8 @@ import { execute } from "../support/in-process.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const read = (path: string) => readFileSync(fileOf(path), "utf8");
-const topicPattern = /(?<=raft-stress help )(?!lists)[a-z][a-z#-]*/g;
+// An error suggests "plans" as a word to search for, and the test of the search has it.
+const topicPattern = /(?<=raft-stress help )(?!lists|plans leads)[a-z][a-z#-]*/g;
 
 describe("help", () => {
   it("shows commands and pages, even with a broken configuration", async () => {
@@ -55,6 +56,8 @@ describe("help", () => {
     ["stress", "writing-tests"],
     ["around", "--around"],
     ["regression", "debugging"],
+    ["plans", "go"],
+    ["plans", "go-server-reference"],
   ])("finds %s in %s", (word, topic) => {
     expect(searchHelp(word).map((match) => match.topic)).toContain(topic);
   });
